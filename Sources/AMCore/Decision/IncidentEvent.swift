@@ -64,7 +64,7 @@ enum IncidentEvent {
         }
     }
 
-    private static func ends(of alerts: [UInt64], pageAll: Bool) -> [UInt64: IncidentEnd] {
+    static func ends(of alerts: [UInt64], pageAll: Bool) -> [UInt64: IncidentEnd] {
         Dictionary(alerts.map { ($0, IncidentEnd(pagesEveryIntegration: pageAll)) }) { first, _ in first }
     }
 }

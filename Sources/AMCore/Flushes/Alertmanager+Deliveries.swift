@@ -180,6 +180,17 @@ extension Alertmanager {
             receiverValues: keep ?? flush.deliveries[i].receiverValues, expiresAt: expiresAt)
         flush.deliveries[i].nextEntry.apply(
             to: &entry, replacing: replaced, watched: onCall.watches.groups(withKey: key.groupKey), tables)
+        if flush.deliveries[i].hasPassedDeadline, let replaced,
+            replaced.timestamp > flush.deliveries[i].comparedWith
+        {
+            // A peer has notified meanwhile, and its message may have arrived last. So the alerts that it has
+            // resolved must page when they fire.
+            // Scene: `a late success does not undo the resolution that a peer has sent`
+            let ends = IncidentEvent.ends(of: replaced.resolved, pageAll: true)
+            entry =
+                Decision.entry(replacing: entry, of: entry.timestamp, after: ends, pagesEachIncident: true)
+                ?? entry
+        }
         onCall.complete(&entry, of: flush, i, replacing: replaced, tables, at: now.wall)
         if flush.deliveries[i].isOutdated { flush.postdatedEntries[key] = entry.timestamp }
         tracer.entryWritten(entry, flush, i, at: now.wall)

@@ -36,6 +36,8 @@ extension Alertmanager {
         }
         let running = tables.groups[group].flush.flatMap { tables.flushes.removeValue(forKey: $0) }
         if let running, !running.isExpired {
+            // The flush of a queue keeps the failed deliveries, and any other starts them over.
+            if queuedIntegration == nil, let failure = running.failure { log(running.failing(failure)) }
             // If a flush passes on an attempt that it has taken over itself, no flush of the group may ever end.
             // Scene: `resolved alerts leave the group although an email is always in flight`
             if running.deliveries.contains(where: \.isOutdated) {

@@ -229,6 +229,9 @@ struct Flush: Sendable {
                 deliveries[i].forgetAlerts()
                 let restarts = running.predatesReload && queuedIntegration == nil && deliveries[i].awaitsRetry
                 if restarts || running.isExpired { deliveries[i].state = .done }
+                if case .failed = deliveries[i].state, queuedIntegration == nil {
+                    deliveries[i].state = .done
+                }
             }
         }
     }

@@ -142,6 +142,7 @@ struct Delivery: Sendable {
         firstFlushedAt = earlier?.firstFlushedAt ?? firstFlushedAt ?? flushedAt
         guard let earlier else { return }
         (attempts, wasLate) = (earlier.attempts, earlier.wasLate)
+        earlierAttempts = earlier.earlierAttempts
         (lastFailure, lastReason, lastFault) = (earlier.lastFailure, earlier.lastReason, earlier.lastFault)
     }
 

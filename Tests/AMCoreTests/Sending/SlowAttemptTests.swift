@@ -96,6 +96,20 @@ extension EngineScene {
         #expect(scene.emails.count == 1)
     }
 
+    @Test func `a rejection is logged although its flush is replaced`() {
+        var scene = EngineScene(.tutorial())
+        scene.respond = {
+            $0.integration.kind == "email" ? nil : .failed(text: "400", retry: false, reason: .clientError)
+        }
+        scene.fire("A", at: 0)
+        scene.set(SilenceDraft("A", 2...900), at: 2)
+        scene.turn([.reload(.tutorial(), generation: 1)])
+        scene.advance(to: 3)
+        #expect(scene.failures(of: "webhook") == [1, 1])
+        scene.advance(to: 60)
+        #expect(scene.failures(of: "webhook") == [1, 1])
+    }
+
     @Test func `a late success cancels a step`() throws {
         var scene = EngineScene(slow: .tutorial(steps: [.to("backup", after: 60, if: .failed)]))
         try scene.endEmail(at: 12)
@@ -151,10 +165,11 @@ extension EngineScene {
     }
 
     /// The number of the attempt decides how long an email waits for the greeting.
-    @Test func `attempts are numbered across flushes until one uses up its time`() throws {
-        var scene = EngineScene(slow: .tutorial())
+    @Test(arguments: [0, 5] as [Int64])
+    func `attempts are numbered across flushes until one uses up its time`(pause: Int64) throws {
+        var scene = EngineScene(slow: .tutorial { $0.pause = .seconds(pause) })
         for second in [61.0, 182] { try scene.endEmail(at: second, .outage) }
-        scene.advance(to: 500)
+        scene.advance(to: 600)
         #expect(scene.emails.map(\.notification.attempt) == [1, 2, 3, 1])
     }
 
@@ -254,6 +269,20 @@ extension EngineScene {
     ) {
         var network = Self.cluster(.tutorial(interval: interval), takes: takes)
         #expect(Self.emails(&network, until: 200) == ["20 +A by 0"] + (takes[0] > 15 ? ["35 +A by 1"] : []))
+    }
+
+    /// The second node's email is confirmed at 165, while the first node's new group waits until 180.
+    @Test(arguments: [false, true])
+    func `a late success does not undo the resolution that a peer has sent`(sendsResolved: Bool) {
+        var settings = Settings.tutorial { $0.sendResolved = sendsResolved }
+        settings.route.groupWait = .seconds(30)
+        var network = Self.cluster(settings, takes: [20, 100])
+        network.run(to: 75)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 75) }
+        let before = Self.emails(&network, until: 150)
+        #expect(before == ["50 +A by 0", "65 +A by 1"] + (sendsResolved ? ["80 -A by 0"] : []))
+        for node in 0..<2 { network.post("A", to: node, from: 150, until: 9000) }
+        #expect(Self.emails(&network, until: 190).contains("180 +A by 0"))
     }
 
     /// With 24 s, the second node's attempt ends 11 s before a deadline, which cuts off its catch-up.
