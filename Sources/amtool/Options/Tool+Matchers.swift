@@ -79,7 +79,12 @@ extension Tool {
     func rejectEmptyMatchers() throws(ToolError) {
         let parser = MatcherParser(dialect: features.dialect)
         var all: [Matcher] = []
-        for text in options.arguments {
+        for (index, text) in options.arguments.enumerated() {
+            // An empty name is short for `alertname=`.
+            if index == 0 && text.isEmpty {
+                all.append(try Self.alertname(text))
+                continue
+            }
             let parsed: Result<[Matcher], MatcherError> =
                 Self.isList(text)
                 ? parser.parseList(text, origin: .amtool).result
