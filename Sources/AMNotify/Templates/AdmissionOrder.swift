@@ -1,4 +1,5 @@
 internal import AMModel
+internal import AMText
 
 /// The order in which alerts get a place in a message that cannot list them all.
 enum AdmissionOrder {
@@ -17,8 +18,11 @@ enum AdmissionOrder {
             // Many titles describe `index .Alerts 0`.
             alerts.indices.first,
         ]
-        // A notice names only the people whose alerts it lists, so each person gets one place first.
-        let concerned = ranked.filter { author(of: reason, for: alerts[$0]) != nil }
+        // A notice also has the alerts of earlier silences, but the latest one is its news.
+        func silencedAt(_ index: Int) -> Timestamp { alerts[index].silence?.startsAt ?? Timestamp.zero }
+        let held: [Int] = ranked.filter { author(of: reason, for: alerts[$0]) != nil }
+        let concerned: [Int] = held.sorted { silencedAt($0) > silencedAt($1) }
+        // A list names only the people whose alerts it has, so each person gets one place first.
         var authors: Set<String?> = []
         let onePerAuthor = concerned.filter { authors.insert(author(of: reason, for: alerts[$0])).inserted }
         var admitted: Set<Int> = []

@@ -44,7 +44,8 @@ enum BuiltInTemplates {
         (.Annotations.Remove (stringSlice "description"))) .Annotations
         """#
 
-    /// The helper templates, such as `__subject`, that the integrations' default templates call.
+    /// The helper templates, such as `__subject`, that the integrations' default templates call. Headings collect
+    /// their facts before they print them, because in a shortened message a loop that prints sees only some alerts.
     private static let blocks = ##"""
         {{ define "__alertmanager" }}Alertmanager{{ end }}
         {{ define "__alertmanagerURL" -}}
@@ -115,9 +116,9 @@ enum BuiltInTemplates {
         {{ $names := list -}}
         {{ range .Alerts }}{{ with $name := .AcknowledgedBy }}{{ $isNew := true -}}
         {{ range $names }}{{ if eq . $name }}{{ $isNew = false }}{{ end }}{{ end -}}
-        {{ if $isNew }}{{ if $names }}, {{ else }} by {{ end }}{{ serviceEscape $name -}}
-        {{ $names = append $names $name }}{{ end -}}
+        {{ if $isNew }}{{ $names = append $names $name }}{{ end -}}
         {{ end }}{{ end -}}
+        {{ range $i, $name := $names }}{{ if $i }}, {{ else }} by {{ end }}{{ serviceEscape $name }}{{ end -}}
         {{ end }}
         {{ define "__acknowledged_status" -}}
         {{ $free := false -}}
@@ -130,9 +131,10 @@ enum BuiltInTemplates {
         {{ $text := printf "by %.100s until %s" .SilencedBy (.SilencedUntil.Local.Format "Mon 2 Jan 15:04 MST") -}}
         {{ with .SilenceComment }}{{ $text = print $text ": " (shorten 200 .) }}{{ end -}}
         {{ $isNew := true }}{{ range $texts }}{{ if eq . $text }}{{ $isNew = false }}{{ end }}{{ end -}}
-        {{ if and $isNew (ge (len $texts) 3) }}; and more{{ break }}{{ else if $isNew -}}
-        {{ if $texts }};{{ end }} {{ reReplaceAll `\s+` " " $text | serviceEscape }}{{ $texts = append $texts $text -}}
-        {{ end }}{{ end }}{{ end -}}
+        {{ if $isNew }}{{ $texts = append $texts $text }}{{ if gt (len $texts) 3 }}{{ break }}{{ end }}{{ end -}}
+        {{ end }}{{ end -}}
+        {{ range $i, $text := $texts }}{{ if $i }};{{ end }} {{ if eq $i 3 }}and more{{ else -}}
+        {{ reReplaceAll `\s+` " " $text | serviceEscape }}{{ end }}{{ end -}}
         {{ end }}
         {{ define "__notice_status" -}}
         {{ if eq (print .NotificationReason) "silenced" }}{{ $others := false -}}

@@ -170,6 +170,32 @@ import Testing
         #expect(text.hasSuffix(":32;33;39;" + Self.remark(37)))
     }
 
+    @Test(arguments: [NotifyReason.acknowledged, .silenced], [2, 3, 5])
+    func `the heading of a notice does not depend on the listed alerts`(reason: NotifyReason, people: Int) {
+        var alerts: [NotifiedAlert] = Self.incident()
+        for index in 32..<(32 + people) { alerts[index].hold(by: "person\(index)", for: reason) }
+        let heading: String = #"{{ template "__notice_status" . }}:"#
+        let whole: String = Self.message(heading, alerts, reason: reason)
+        let text: String = Self.message(
+            heading + Self.list, alerts, limit: whole.utf8.count + 150, reason: reason)
+        let expected: String = whole + "32;" + Self.remark(39)
+        #expect(whole.contains("person33"))
+        #expect(text == expected)
+    }
+
+    @Test(arguments: ["primary", "secondary"])
+    func `a notice lists the alerts of the latest silence first`(author: String) {
+        var alerts: [NotifiedAlert] = Self.incident()
+        for index in 0..<10 { alerts[index].hold(by: "primary", for: .silenced) }
+        let later: Timestamp = NotificationFixture.moment + .hours(1)
+        for index in 38..<40 {
+            alerts[index].silence = NotifiedSilence(
+                author: author, comment: "", startsAt: later, endsAt: later + .hours(1))
+        }
+        let expected: String = "0;38;39;" + Self.remark(37)
+        #expect(Self.message(Self.list, alerts, reason: .silenced) == expected)
+    }
+
     @Test func `with room for one alert, Pushover gets the new one`() async throws {
         var alerts = Self.incident()
         for index in alerts.indices { alerts[index].generatorURL += String(repeating: "q", count: 600) }
