@@ -147,6 +147,18 @@ def test_a_nightly_window_is_saved_as_typed(page: Page, cluster: Deployment, zon
     ]
 
 
+def test_a_nightly_window_does_not_take_the_date_that_its_end_offered(
+    page: Page, cluster: Deployment
+) -> None:
+    """It is after 03:00 in the browser's zone, so the end is tomorrow, as it is for 2 h in the evening."""
+    visit(page, cluster.url, f"{FORM}&duration=22h")
+    for field, keys in (("#start", "0100A"), ("#end", "0200A")):
+        page.locator(field).focus()
+        press(page, *["Tab"] * 3, *keys)
+    click(page, "Mon")
+    shows(page, ".series", "from 01:00 to 02:00 (1 h")
+
+
 @pytest.mark.parametrize(("name", "value"), [("alertname", "JobFailed"), ("JobFailed", "")])
 def test_a_bare_word_needs_a_choice(page: Page, cluster: Deployment, name: str, value: str) -> None:
     visit(page, cluster.url, FORM)

@@ -6,6 +6,7 @@ import { describeRepetition } from "../../../Sources/CWebUI/ui/js/model/repetiti
 import { DEFAULT_SETTINGS } from "../../../Sources/CWebUI/ui/js/model/settings.js";
 import { SilenceDraft } from "../../../Sources/CWebUI/ui/js/model/silence-draft.js";
 import { Calendar } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
+import { DAY, HOUR } from "../../../Sources/CWebUI/ui/js/text/duration.js";
 import { NOON } from "./samples.js";
 
 /** In March 2026, in UTC. It is noon on Friday the 27th, and Berlin skips 02:00 to 03:00 on the 29th. */
@@ -44,6 +45,57 @@ for (const [name, [saved, ...typed]] of Object.entries({
     deepEqual([`${startsAt.slice(8, 16)} ${endsAt.slice(8, 16)}`, draft.problems(NOON)], [saved, {}]);
   });
 }
+
+function typeEnd(draft, end, now) {
+  draft.noteOfferedEnd(now);
+  draft.end = end;
+}
+
+/** All orders of some steps. */
+const ordersOf = (steps) =>
+  steps.length
+    ? steps.flatMap((step, at) => ordersOf(steps.toSpliced(at, 1)).map((rest) => [step, ...rest]))
+    : [[]];
+
+test("typed times of day give one window, at any hour and in any order", () => {
+  for (let hour = 4; hour < 24; hour++) {
+    const now = march("27T00:30") + hour * HOUR;
+    for (const order of ordersOf(["start", "end", "days"])) {
+      const draft = draftOf(null, "2h", "");
+      const steps = {
+        start: () => Object.assign(draft, { start: march("27T02:00") }),
+        end: () => typeEnd(draft, Math.floor(draft.typedPeriod(now).to / DAY) * DAY + 3 * HOUR, now),
+        days: () => draft.setAnnotation("amserver_repeat", "mon"),
+      };
+      for (const step of order) steps[step]();
+      deepEqual(
+        draft.savedPeriod(now),
+        { from: march("30T02:00"), to: march("30T03:00") },
+        `${hour} ${order}`,
+      );
+    }
+  }
+});
+
+test("an end keeps its date if that was chosen, and in a single silence", () => {
+  const [evening, end] = [march("27T22:30"), march("28T03:00")];
+  for (const [name, now, duration, before, repetition] of [
+    ["a typed date", NOON, "2h", "", "fri"],
+    ["a duration of a day", evening, "1d", "", "fri"],
+    ["typed with the days chosen", evening, "2h", "fri", "fri"],
+    ["a single silence", evening, "2h", "", ""],
+  ]) {
+    const draft = draftOf("27T02:00", duration, before);
+    typeEnd(draft, end, now);
+    draft.setAnnotation("amserver_repeat", repetition);
+    deepEqual(draft.savedPeriod(now).to, end, name);
+  }
+  const corrected = draftOf("27T02:00", "2h", "");
+  typeEnd(corrected, end, evening);
+  corrected.setAnnotation("amserver_repeat", "fri");
+  typeEnd(corrected, end, evening);
+  deepEqual(corrected.savedPeriod(evening).to, end);
+});
 
 test("a window that cannot be worked out is not saved", () => {
   for (const [field, ...typed] of [

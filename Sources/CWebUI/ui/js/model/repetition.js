@@ -24,6 +24,21 @@ function daysOfEntry(entry) {
 }
 
 /**
+ * In the evening, the field of the end offers tomorrow's date, and a start at 02:00 has today's. If the end still has
+ * that date, only its time of day was typed, and the window is no longer than a day.
+ * @param {string} repetition
+ * @param {Period} typed
+ * @param {number} offeredEnd
+ */
+export function windowEnd(repetition, { from, to }, offeredEnd) {
+  const { zone } = parseRepetition(repetition);
+  if (!(to > from && offeredEnd && isTimeZone(zone))) return to;
+  const local = new Calendar(zone);
+  const dayBefore = local.fromWall(local.toWall(to) - DAY);
+  return dayBefore > from && local.dayAt(to, 0) === local.dayAt(offeredEnd, 0) ? dayBefore : to;
+}
+
+/**
  * The typed window or, if that is over, the same times on the next chosen day. The server repeats the local times
  * of the first occurrence, so that is never on a day on which a clock change skips one of them.
  * @param {string} repetition

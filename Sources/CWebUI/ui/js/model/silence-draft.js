@@ -3,10 +3,10 @@
 import { equalMatchers, matcherToApi, sortMatchers } from "../filter/matcher.js";
 import { parseFilter } from "../filter/parse.js";
 import { isoTime, parseTime } from "../text/calendar.js";
-import { parseDuration, SECOND, writeDuration } from "../text/duration.js";
+import { DAY, parseDuration, SECOND, writeDuration } from "../text/duration.js";
 import { termsOfQuery } from "./address.js";
 import { unique } from "./collections.js";
-import { firstOccurrence } from "./repetition.js";
+import { firstOccurrence, windowEnd } from "./repetition.js";
 
 export class SilenceDraft {
   /** @type {MatcherRow[]} */
@@ -26,6 +26,8 @@ export class SilenceDraft {
    * @type {string | number}
    */
   end = "";
+  /** What the field of the end showed before it was typed into, if that was less than a day after the start. */
+  #offeredEnd = NaN;
   createdBy = "";
   comment = "";
   /** @type {[string, string][]} */
@@ -186,7 +188,18 @@ export class SilenceDraft {
    */
   typedPeriod(now) {
     const from = this.newRepetition ? (this.start ?? now) : Math.max(this.start ?? now, now);
-    return { from, to: typeof this.end === "number" ? this.end : from + parseDuration(this.end) };
+    if (typeof this.end === "string") return { from, to: from + parseDuration(this.end) };
+    const typed = { from, to: this.end };
+    return this.newRepetition ? { from, to: windowEnd(this.newRepetition, typed, this.#offeredEnd) } : typed;
+  }
+
+  /**
+   * For when the field of the end gets the focus. It keeps its date from then on, unless another is typed.
+   * @param {number} now
+   */
+  noteOfferedEnd(now) {
+    const { from, to } = this.typedPeriod(now);
+    if (!Object.is(to, this.end)) this.#offeredEnd = to - from < DAY ? to : NaN;
   }
 
   /**

@@ -70,7 +70,10 @@ export function timeFields(draft, field) {
           oninput: ({ target }) => setEnd(target.value),
         }),
       ),
-      labelled("End", dateField(to, setEndTime, field("end"))),
+      labelled(
+        "End",
+        dateField(to, setEndTime, { ...field("end"), onfocus: () => draft.noteOfferedEnd(now()) }),
+      ),
     ),
     // A series keeps the room of this line, or the days would move after the first of them is chosen.
     h(
