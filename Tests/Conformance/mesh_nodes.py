@@ -359,11 +359,12 @@ class Feeder:
         self.send(names)
 
     def send(self, names=None):
+        # Post under the lock, or a repeat from before a resolution could arrive after it and fire the alert again.
         with self.lock:
             body = [self.alert(name, instance, starts, ends)
                     for (name, instance), (starts, ends) in self.alerts.items() if names is None or name in names]
-        if body:
-            self.cluster.post(body)
+            if body:
+                self.cluster.post(body)
 
     @staticmethod
     def alert(name, instance, starts, ends):
