@@ -184,7 +184,7 @@ jobs:
       - name: Install Swift with the commands of the manual
         run: |
           cd amserver
-          sed -n '/^sudo apt-get install .* libncurses6/,/^export PATH/p' docs/guides/building.md >~/swift.sh
+          sed -n '/^sudo apt-get install .* libncurses6/,/^export PATH/p' docs/guides/install.md >~/swift.sh
           bash -e -o pipefail ~/swift.sh && tail -n 1 ~/swift.sh >>~/.profile
       - name: make run
         run: |

@@ -134,8 +134,8 @@ PROCEDURES: dict[str, Callable[[Site], None]] = {
     "Replace the machines": replace_machines,
     "Replace machines that run the previous release": upgrade_on_new_machines,
     "Roll out pods without volumes": roll_out,
-    "Roll them out with a changed file": roll_out_changed_file,
-    "Roll them out while DNS is silent": roll_out_with_silent_dns,
+    "Roll out such pods with a new configuration": roll_out_changed_file,
+    "Roll out such pods while DNS lookups time out": roll_out_with_silent_dns,
     "Add a label": add_label,
     "Add a label without volumes": add_label_without_volumes,
 }

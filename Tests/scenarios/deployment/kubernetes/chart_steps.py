@@ -5,7 +5,7 @@ from typing import Any
 
 from scenarios.deployment.kubernetes.cluster import STACK
 from scenarios.deployment.kubernetes.rollback import Incidents, seconds_in_guide
-from scenarios.deployment.kubernetes.site import ACCESS, Site
+from scenarios.deployment.kubernetes.site import Site
 
 
 def use_own_prometheus(site: Site, **client: Any) -> None:
@@ -37,16 +37,16 @@ def the_chart_alertmanager_switches(site: Site) -> None:
     site.roll_out()
     site.add_silence()
     site.roll_out("alertmanager")
-    site.check("Switch", targets=1)
+    site.check(targets=1)
     assert site.runs_amserver()
     assert site.pods_with_silence() == 1
 
 
 def the_chart_alertmanager_gets_three_nodes_with_large_volumes(site: Site) -> None:
     site.roll_out("alertmanager-cluster")
-    site.check("Run three nodes", targets=3)
+    site.check(targets=3)
     site.run("Expand the volumes", 0)
-    site.check("Expand the volumes", targets=3)
+    site.check(targets=3)
     claims = site.cluster.get("api/v1/namespaces/monitoring/persistentvolumeclaims")["items"]
     assert [claim["spec"]["resources"]["requests"]["storage"] for claim in claims] == ["2Gi"] * 3
 
@@ -56,16 +56,16 @@ def the_chart_alertmanager_gets_a_label(site: Site) -> None:
     site.values["label"] = {"extraArgs": {"cluster.label": "production"}, "persistence": {"size": "2Gi"}}
     site.write_values()
     site.run("Add a label", 0)
-    site.check("Add a label", targets=3)
+    site.check(targets=3)
     assert all("--cluster.label=production" in pod["spec"]["containers"][0]["args"] for pod in site.pods())
     assert site.pods_with_silence() == 3
 
 
 def the_chart_alertmanager_gets_the_access_file(site: Site) -> None:
     use_own_prometheus(site, authorization={"credentials_file": str(site.machine.folder / "token")})
-    site.check(ACCESS, targets=3)
+    site.check(targets=3)
     site.roll_out("alertmanager-access")
-    site.check(ACCESS, targets=3)
+    site.check(targets=3)
     site.await_scrapes()
     assert site.request(site.pods()[0], "").status_code == 401
 
@@ -83,7 +83,7 @@ def the_chart_alertmanager_goes_back(site: Site) -> None:
     }
     with incidents.staying_open():
         site.roll_out()
-    site.check("Go back", targets=3)
+    site.check(targets=3)
     assert not site.runs_amserver()
     assert site.pods_with_silence() == 3
 

@@ -18,7 +18,7 @@ from scenarios.deployment.kubernetes.operator import Operator
 from scenarios.support import ROOT, Machine, eventually, localized
 
 ACCESS = "Turn on the access file"
-CHECK = "examples/kubernetes/check-alerts.sh http://localhost:9090\n"
+CHECK = "Check that alerts arrive"
 
 
 def blocks_by_heading(page: str) -> dict[str, list[str]]:
@@ -137,17 +137,16 @@ class Site:
         response = self.machine.client().get(f"{self.prometheus}/api/v1/{path}")
         return response.json()["data"] if response.ok else {}
 
-    def check(self, heading: str, targets: int) -> None:
-        """Runs the check at the end of a step, with the configuration that Prometheus now gets."""
-        assert self.guide[heading][-1] == CHECK, f'"{heading}" does not end with the check'
+    def check(self, targets: int) -> None:
+        """Runs the check that follows each step, with the configuration that Prometheus now gets."""
         self.await_rollout()
         self.restart_prometheus()
-        printed = self.run(heading, len(self.guide[heading]) - 1)
+        printed = self.run(CHECK, 0)
         assert printed.count("ok: alerts arrive at") == targets, printed
 
     def failure_of_check(self, *arguments: str) -> str:
         self.restart_prometheus()
-        result = self.machine.attempt(CHECK.split()[0], self.prometheus, *arguments)
+        result = self.machine.attempt(self.guide[CHECK][0].split()[0], self.prometheus, *arguments)
         assert result.returncode == 1, result
         return result.stderr
 

@@ -7,13 +7,13 @@ from typing import Any
 from scenarios.deployment.kubernetes.cluster import EXAMPLES, STACK
 from scenarios.deployment.kubernetes.rollback import Incidents, seconds_in_guide
 from scenarios.deployment.kubernetes.site import ACCESS, Site
+from scenarios.deployment.reader import block
 from scenarios.deployment.webhooks import Webhooks
-from scenarios.support import ROOT, eventually, localized
+from scenarios.support import eventually, localized
 
 NAME = f"{STACK}-alertmanager"
 POD = f"alertmanager-{NAME}-0"
-CARRY, ON_CALL = "Carry the silences over", "Use on-call and other settings of AMServer"
-BACKUP = "Back up and restore"
+CARRY, BACKUP = "Carry the silences over", "Back up and restore"
 
 
 def server_values(**spec: Any) -> Any:
@@ -43,13 +43,13 @@ def a_shadow_joins_and_gets_the_alerts(site: Site) -> None:
 
     site.values["cluster mode"] = server_values(forceEnableClusterMode=True)
     roll_out_and_carry_the_silences(site)
-    site.check(CARRY, targets=1)
+    site.check(targets=1)
     site.machine.write("examples/kubernetes/shadow.yaml", with_name((EXAMPLES / "shadow.yaml").read_text()))
     site.run("Try a shadow", 0, with_name)
     site.await_rollout()
     site.run("Try a shadow", 1)
     site.roll_out(f"{STACK}-shadow")
-    site.check("Try a shadow", targets=2)
+    site.check(targets=2)
     [shadow] = site.cluster.get("api/v1/namespaces/shadow/pods")["items"]
     assert site.request(shadow, "api/amserver/v1/shadow").ok
     eventually("the shadow has the silence", lambda: site.request(shadow, "api/v2/silences").json())
@@ -62,24 +62,24 @@ def a_shadow_joins_and_gets_the_alerts(site: Site) -> None:
 
 def the_stack_switches(site: Site) -> None:
     roll_out_and_carry_the_silences(site, STACK)
-    site.check("Switch", targets=1)
+    site.check(targets=1)
     assert site.runs_amserver()
 
 
 def the_stack_gets_a_volume(site: Site) -> None:
     roll_out_and_carry_the_silences(site, f"{STACK}-volume")
-    site.check("Add a volume", targets=1)
+    site.check(targets=1)
 
 
 def the_stack_gets_three_nodes(site: Site) -> None:
     site.roll_out(f"{STACK}-cluster")
-    site.check("Run three nodes", targets=3)
+    site.check(targets=3)
     assert site.pods_with_silence() == 3
 
 
 def our_rules_join_those_of_the_chart(site: Site) -> None:
     site.run("Watch the server", 0)
-    site.check("Watch the server", targets=3)
+    site.check(targets=3)
     names = [rule["name"] for group in site.ask_prometheus("rules")["groups"] for rule in group["rules"]]
     assert names.count("AlertmanagerClusterDown") == 1
     assert names.count("AMServerJournalUnwritable") == 1
@@ -90,17 +90,17 @@ def the_person_on_call_is_paged(site: Site) -> None:
     urls = [f"--from-literal={name}={webhooks.url}/{name}" for name in ("first", "second", "lead")]
     site.cluster.kubectl("create", "secret", "generic", "pagers", "--namespace=monitoring", *urls)
     site.roll_out("on-call")
-    site.check(ON_CALL, targets=3)
+    site.check(targets=3)
     for name in ("Escalated", "Handled"):
         site.shell(f"amtool alert add {name} severity=critical")
     for name in ("Escalated", "Handled"):
         eventually(f"{name} pages", lambda name=name: webhooks.paths_of(name) & {"/first", "/second"})
 
 
-def the_changelog_lists_only_escalated_acknowledgements(site: Site) -> None:
+def the_upgrade_guide_lists_only_escalated_acknowledgements(site: Site) -> None:
     for name in ("Escalated", "Handled"):
         site.shell(f"amtool ack {name} --author=on-call --comment={name}")
-    [command] = re.findall(r"^ *(amtool ack -o json .*)$", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
+    command = block("upgrading", "Roll back")
     assert site.shell(command) == ""
     site.shell("amtool alert escalate Escalated")
     identifier, comment = site.shell(command).split()
@@ -150,7 +150,7 @@ def the_token_and_the_access_file_keep_alerts_scrapes_and_reloads(site: Site) ->
     site.values["targets"] = json.loads((site.machine.folder / "targets.json").read_text())
     for values in (f"{STACK}-token", f"{STACK}-access"):
         site.roll_out(values)
-        site.check(ACCESS, targets=3)
+        site.check(targets=3)
         site.await_scrapes()
     assert site.request(site.pods()[0], "-/reload", "POST").ok
 
@@ -182,7 +182,7 @@ def a_backup_is_restored_after_all_volumes_are_lost(site: Site) -> None:
     assert identities() == before
 
     site.run(BACKUP, 1)
-    site.check(BACKUP, targets=3)
+    site.check(targets=3)
     eventually("all pods have the silence", lambda: site.pods_with_silence() == 3)
     assert knows_old_alerts(site.pods()[-1])
     assert identities()[:2] == before[:2]
@@ -202,7 +202,7 @@ def the_stack_goes_back(site: Site) -> None:
     site.values["back"] = server_values(minReadySeconds=seconds_in_guide("minReadySeconds"))
     with incidents.staying_open():
         site.roll_out()
-    site.check("Go back", targets=3)
+    site.check(targets=3)
     assert not site.runs_amserver()
     assert site.pods_with_silence() == 3
 
@@ -215,7 +215,7 @@ STEPS = [
     the_stack_gets_three_nodes,
     our_rules_join_those_of_the_chart,
     the_person_on_call_is_paged,
-    the_changelog_lists_only_escalated_acknowledgements,
+    the_upgrade_guide_lists_only_escalated_acknowledgements,
     the_check_fails_for_a_target_without_prefix_or_tls,
     the_token_and_the_access_file_keep_alerts_scrapes_and_reloads,
     a_backup_is_restored_after_all_volumes_are_lost,
