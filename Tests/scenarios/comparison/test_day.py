@@ -10,8 +10,8 @@ program against that. The control is a second Alertmanager whose operator acts u
 gives its flushes another phase. The column "grace" is AMServer with --alerts.resolve-grace. Prometheus loses
 its volume once a day: in the joint restart if the seed is even, and in its lone restart otherwise.
 
-It fails if an AMServer exceeds both Alertmanagers in a figure by more than chance, or misses a stricter
-target (`worse_figures`). --verbose lists each fault.
+It fails if an AMServer exceeds both Alertmanagers in a figure by more than chance and the figure's accepted
+price (`PRICES`), or misses a stricter target (`worse_figures`). --verbose lists each fault.
 
 All times are seconds of the day, that is, real seconds times --speed. No flag scales the pauses between
 retries, the 15 minutes in which Prometheus repeats an end, or the 135 seconds that AMServer gives senders

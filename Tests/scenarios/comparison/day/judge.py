@@ -27,14 +27,14 @@ from scenarios.comparison.day.truth import Truth
 # The causes of a false "resolved". Without a grace, an alert that expires after a lone restart of Prometheus
 # is resolved by both programs, and one whose `for` outlasts RESTART_WAIT is resolved by AMServer.
 # No grace helps a single node that has lost its volume: it closes a group without knowing all its alerts.
-# That row is not judged, because a program that has resolved the alert falsely before has none in it.
+# A program that has resolved the alert falsely before has none in that row.
 LONE_RESTART = "false resolved: lone restart"
-LONG_FOR = "(false resolved: long for)"
-LOST_VOLUME = "(false resolved: lost volume)"
+LONG_FOR = "false resolved: long for"
+LOST_VOLUME = "false resolved: lost volume"
 OTHER_CAUSE = "false resolved: other"
 CAUSES = (OTHER_CAUSE, LONE_RESTART, LONG_FOR, LOST_VOLUME)  # The strictest first.
 FALSE_RESOLVED = "(false resolved)"  # Their sum.
-DROPS = "(drops what lasts)"  # The opposite error of "(lists what was over)".
+DROPS = "drops what lasts"  # The opposite error of "lists what was over".
 
 
 class Page(NamedTuple):
@@ -61,7 +61,7 @@ class Score:
         false_resolved = counts(*CAUSES)
         return {
             "(pages owed)": len(self.pages),
-            **counts("never told", "overdue", "(continued without a page)"),
+            **counts("never told", "overdue", "continued without a page"),
             FALSE_RESOLVED: sum(false_resolved.values()),
             **false_resolved,
             **counts("pages for what was over", "pages for what was muted", "missing resolved", "duplicates"),
@@ -71,11 +71,11 @@ class Score:
             "longest watchdog gap s": max(self.watchdog_gaps),
             "chat messages": self.messages["chat"],
             "(pager messages)": self.messages["pager"],
-            "(median delay of resolved s)": statistics.median(self.resolved_delays or [0]),
+            "median delay of resolved s": statistics.median(self.resolved_delays or [0]),
             # The stated price of waiting for an alert, after a restart or in the grace.
-            **counts("(lost ends: resolved late)", "(lost ends: still waiting)", "lost ends: never resolved"),
+            **counts("lost ends: resolved late", "lost ends: still waiting", "lost ends: never resolved"),
             "(lost ends: worst delay s)": max(self.lost_end_delays, default=0),
-            **counts("(lost ends: pages)", "(lists what was over)", DROPS),
+            **counts("lost ends: pages", "lists what was over", DROPS),
         }
 
 
@@ -166,8 +166,8 @@ class Judge:
             self.fault(min(causes, key=CAUSES.index), at, destination, false)
         for kind, alerts in {
             "pages for what was over": [alert for alert in over if not truth.is_end_lost(alert, at)],
-            "(lost ends: pages)": [alert for alert in over if truth.is_end_lost(alert, at)],
-            "(lists what was over)": [alert for alert in message.firing if truth.surely_over(alert, at)],
+            "lost ends: pages": [alert for alert in over if truth.is_end_lost(alert, at)],
+            "lists what was over": [alert for alert in message.firing if truth.surely_over(alert, at)],
             DROPS: self.dropped(message),
             "pages for what was muted": [
                 alert for alert in new if all(truth.is_muted(alert, moment) for moment in truth.lately(at))
@@ -207,7 +207,7 @@ class Judge:
         earlier = [fires for at, fires in words if at < incident.fires or not fires]
         if before and incident.fires - before.end < 2 * GROUP_INTERVAL and earlier and earlier[-1]:
             if told is None:
-                self.fault("(continued without a page)", owed[0], destination, [incident.alert])
+                self.fault("continued without a page", owed[0], destination, [incident.alert])
             return
         delay = Truth.STEP * (len(owed) if told is None else bisect.bisect_left(owed, told))
         self.score.pages[self.number, incident, destination] = Page(owed[0], delay, told is not None)
@@ -238,7 +238,7 @@ class Judge:
             if is_lost:
                 self.score.lost_end_delays.append(ends[0] - incident.end)
                 if ends[0] > deadline:
-                    self.fault("(lost ends: resolved late)", incident.end, "pager", [incident.alert])
+                    self.fault("lost ends: resolved late", incident.end, "pager", [incident.alert])
 
     def kind_of_open_lost_end(self, incident: Incident) -> str:
         """A program may wait for the alert after its expiry, and again after each of its own restarts."""
@@ -248,7 +248,7 @@ class Judge:
         waits_since = max([expiry.begin if expiry else moment, *starts])
         due = waits_since + max(RESTART_WAIT, self.diary.resolve_grace) + PATIENCE
         is_overdue = due <= self.day.length and self.truth.latest(incident.alert, due) == incident
-        return "lost ends: never resolved" if is_overdue else "(lost ends: still waiting)"
+        return "lost ends: never resolved" if is_overdue else "lost ends: still waiting"
 
 
 def score_days(days: list[Day]) -> dict[str, Score]:

@@ -74,7 +74,7 @@ class TestOwedPages:
 
     def test_a_second_failure_that_is_not_paged_is_shown(self):
         posts, incidents = firing_posts(20, 600) + firing_posts(1020, 2100), ((0, 620), (1000, 9000))
-        assert figures(posts, [page(50)], "prometheus", incidents)["(continued without a page)"] == 1
+        assert figures(posts, [page(50)], "prometheus", incidents)["continued without a page"] == 1
 
     def test_a_much_later_failure_that_is_not_paged_was_never_told(self):
         posts, incidents = firing_posts(20, 600) + firing_posts(1420, 2100), ((0, 620), (1400, 9000))
@@ -154,15 +154,15 @@ class TestLostEnds:
         return figures(posts, [page(50), *messages], "prometheus", ((0, 620),), **options)
 
     def test_a_resolution_at_the_expiry_is_not_late(self):
-        assert self.score([resolution(900)])["(lost ends: resolved late)"] == 0
+        assert self.score([resolution(900)])["lost ends: resolved late"] == 0
 
     def test_a_resolution_after_a_wait_is_late(self):
         score = self.score([resolution(1820)])
-        assert score["(lost ends: resolved late)"] == 1
+        assert score["lost ends: resolved late"] == 1
         assert score["(lost ends: worst delay s)"] == 1200
 
     def test_an_open_alert_is_waiting_if_the_grace_outlasts_the_day(self):
-        assert self.score([], length=2400, grace=1500)["(lost ends: still waiting)"] == 1
+        assert self.score([], length=2400, grace=1500)["lost ends: still waiting"] == 1
 
     def test_an_open_alert_is_a_fault_once_the_wait_is_over(self):
         assert self.score([], length=2700)["lost ends: never resolved"] == 1
@@ -174,16 +174,48 @@ class TestLostEnds:
 
 class TestVerdict:
     def worse(self, name, figure, value):
-        columns = {name: value, "original": 20, "control": 22}
-        table = {column: {"never told": 0, figure: count} for column, count in columns.items()}
+        return self.verdict(name, figure, value, original=20, control=22)
+
+    def verdict(self, name, figure, value, original, control, owed=1036):
+        columns = {name: value, "original": original, "control": control}
+        table = {
+            key: {"(pages owed)": owed, "never told": 0, figure: count} for key, count in columns.items()
+        }
         return worse_figures(table, name)
+
+    @pytest.mark.parametrize("name", ["ours", "grace"])
+    def test_a_thousand_against_none_fails_in_every_figure_that_is_a_fault(self, name):
+        passing = [one for one in figures([], []) if self.verdict(name, one, 1000, 0, 0) != [one]]
+        # Two only describe the day, one is a sum of judged figures, and one is the configured wait.
+        assert passing == ["(pages owed)", FALSE_RESOLVED, "(pager messages)", "(lost ends: worst delay s)"]
+
+    @pytest.mark.parametrize(
+        ("name", "figure", "value", "original", "control"),
+        [
+            ("grace", "continued without a page", 38, 28, 28),
+            ("ours", LONG_FOR, 16, 0, 0),
+            ("ours", "lost ends: resolved late", 15, 8, 8),
+            ("grace", "lost ends: still waiting", 36, 7, 5),
+            ("ours", "lost ends: pages", 5, 1, 0),
+            ("grace", "lost ends: pages", 5, 1, 0),
+            ("ours", "lists what was over", 47, 5, 4),
+            ("grace", "lists what was over", 94, 5, 4),
+        ],
+    )
+    def test_a_measured_price_passes_and_twice_as_much_fails(self, name, figure, value, original, control):
+        assert self.verdict(name, figure, value, original, control) == []
+        assert self.verdict(name, figure, 2 * value, original, control) == [figure]
+
+    def test_a_price_grows_with_the_number_of_days(self):
+        assert self.verdict("ours", LONG_FOR, 32, 0, 0, owed=2072) == []
+        assert self.verdict("ours", LONG_FOR, 16, 0, 0, owed=259) == [LONG_FOR]
 
     @pytest.mark.parametrize(
         "cause", [LONE_RESTART, LONG_FOR, OTHER_CAUSE], ids=["lone-restart", "long-for", "other"]
     )
     def test_the_grace_allows_no_false_resolved(self, cause):
         assert self.worse("grace", cause, 0) == []
-        assert self.worse("grace", cause, 1) == [cause.strip("()")]
+        assert self.worse("grace", cause, 1) == [cause]
 
     def test_chance_excuses_an_untold_incident_only_without_the_grace(self):
         assert self.worse("ours", "never told", 23) == []
