@@ -226,3 +226,26 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: make conform ARGS="tenants kubernetes matrix"
+
+  # Selects by the marker, so that a new weekly test runs without being named.
+  remaining:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      image: swift:6.3-bookworm
+      # A scenario may create namespaces.
+      options: --privileged
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends curl make python3 zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - name: Run the weekly scenarios that no other job names
+        run: >-
+          make conform ARGS="-m weekly --without
+          amtool api certificates day delays health https kill9 kubernetes libcurls matrix memcheck mesh
+          names notify procedures shadow soak stories tenants tracing wear"

@@ -6,6 +6,7 @@ import pytest
 def pytest_addoption(parser: pytest.Parser) -> None:
     add = parser.getgroup("scenarios").addoption
     add("--parts", nargs="*", metavar="PART", help="only these parts; none: all but those on request")
+    add("--without", nargs="+", default=[], metavar="PART", help="leave out these parts")
     add("--only", metavar="REGEX,...", help="only tests in whose name or parameters one of these is found")
     add("--quick", action="store_true", help="only the tests that CI runs")
     add("--seed", type=int, help="stories, day, shadow: the first seed")

@@ -43,6 +43,8 @@ def is_selected(item: pytest.Item, config: pytest.Config) -> bool:
     parts, only = config.getoption("parts"), config.getoption("only")
     if parts and parts_of(item).isdisjoint(parts):
         return False
+    if not parts_of(item).isdisjoint(config.getoption("without")):
+        return False
     # A plain `make conform` has neither a selection nor the debug build.
     is_plain = parts == [] and not (only or config.getoption("keyword") or config.getoption("markexpr"))
     if is_plain and (item.get_closest_marker("on_request") or item.get_closest_marker("debug_build")):
