@@ -122,8 +122,9 @@ extension Alertmanager {
         guard let escalation = onCall.watches[group]?.escalation, escalation.unacknowledgedSince != nil else {
             return !own.integrations.isEmpty
         }
-        let delayed = escalation.pagedReceivers(on: route, settings, at: now.wall).flatMap(\.events)
-        return (escalation.running(of: route.route, settings).map(\.dueAt) + delayed).allSatisfy {
+        let delayed = escalation.pagedReceivers(on: route, settings, at: now.wall).flatMap(\.delayed)
+        return (escalation.running(of: route.route, settings).map(\.dueAt) + delayed.map(\.dueAt)).allSatisfy
+        {
             $0 <= now.wall
         }
     }

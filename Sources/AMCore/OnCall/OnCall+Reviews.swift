@@ -4,6 +4,7 @@ internal import AMText
 /// once, and that flush decides whether anybody is notified. The events are:
 /// - An escalation step is due, or an integration that its `after` setting has delayed.
 /// - An acknowledgement begins or ends, or a mute ends.
+/// - There is a handover, by a rotation or by an override.
 extension OnCall {
     /// Begins to watch a group, unless it is watched.
     mutating func watch(_ group: GroupIndex, from stored: GroupWatch = GroupWatch(), _ tables: Tables) {
@@ -88,11 +89,12 @@ extension OnCall {
         // `notify_acknowledged` are notified of that. The requested step may take `advanceDelay` to reach
         // this node, so that notification waits as long.
         let lifted = survey.freeAlerts.filter { heedsAcknowledgements && $0.marks.isEscalated }
+        let delayed: [DelayedIntegration] = watch.escalation
+            .pagedReceivers(on: entry, tables.settings, at: now.wall).flatMap(\.delayed)
         let steps =
             watch.escalation.running(of: entry.route, tables.settings).map(\.dueAt)
             + lifted.map { $0.marks.escalatedAt + limits.advanceDelay }
-            + overrideHandovers(watch, entry.route, tables.settings)
-            + delayedIntegrationTimes(of: watch.escalation, entry, tables.settings)
+            + handoverTimes(watch, entry.route, tables.settings) + delayed.map(\.dueAt)
         let silenced = entry.notifiesSilenced ? [survey.silencedAt] : []
         let freed = survey.freeAlerts.map { _, marks in
             marks.isEscalated && marks.escalatedAckEndsAt <= now.wall
@@ -110,17 +112,15 @@ extension OnCall {
         return (hasEvent || isUnmuted, !survey.freeAlerts.isEmpty)
     }
 
-    /// Returns the times at which to review a group whose route has integrations with `after`. A review is
-    /// needed when such an integration is due, and when a paged schedule changes, or may change, who is on
-    /// call.
-    private func delayedIntegrationTimes(
-        of escalation: Escalation, _ route: RouteTable.Entry, _ settings: Settings
-    )
-        -> [Timestamp]
-    {
-        escalation.pagedReceivers(on: route, settings, at: now.wall).flatMap { paged in
-            paged.events
-                + [settings.schedule(named: paged.name)?.boundary(after: now.wall)].compactMap(\.self)
+    /// For each schedule that a group pages, as the route's receiver or in a step that is due, returns the last
+    /// handover that no review has handled, and the next time at which there may be one.
+    private func handoverTimes(_ watch: GroupWatch, _ route: Route, _ settings: Settings) -> [Timestamp] {
+        guard !settings.schedules.isEmpty else { return [] }
+        let due: [String] = watch.escalation.running(of: route, settings).filter { $0.dueAt <= now.wall }
+            .map(\.step.receiver)
+        let since: Timestamp = max(watch.handledUpTo, now.wall - Schedule.horizon)
+        return ([route.receiver] + due).compactMap(settings.schedule).flatMap {
+            [$0.lastHandover(after: since, until: now.wall), $0.boundary(after: now.wall)].compactMap(\.self)
         }
     }
 

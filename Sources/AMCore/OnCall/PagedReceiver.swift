@@ -10,9 +10,7 @@ struct PagedReceiver {
     let name: String
     /// That receiver, or the participant who is on call for it.
     let receiver: Receiver
-    /// When the participant's shift began, or nil if they were already on call when the schedule was first
-    /// paged.
-    private let handover: Timestamp?
+    /// When the escalation reached the participant: at the first page, or at a later handover.
     private let beganAt: Timestamp
     /// Notifications before this time belong to another escalation, or to an earlier shift of the
     /// participant.
@@ -31,14 +29,11 @@ struct PagedReceiver {
         let schedule = settings.schedule(named: name)
         self.name = name
         receiver = route.recipient(named: schedule?.participant(at: moment) ?? name)
-        handover = schedule?.lastHandover(after: max(cameAt, moment - Schedule.horizon), until: moment)
+        let handover: Timestamp? = schedule?.lastHandover(
+            after: max(cameAt, moment - Schedule.horizon), until: moment)
         beganAt = handover ?? cameAt
         self.since = handover ?? since
     }
-
-    /// The times at which the group must be flushed: when each integration with `after` is due, and at the
-    /// handover, so that the new participant first gets the integrations without `after`.
-    var events: [Timestamp] { [handover].compactMap(\.self) + delayed.map(\.dueAt) }
 
     fileprivate mutating func setFailedAt(from failures: [Escalation.Failure]) {
         let times = receiver.integrations.filter { $0.after == .zero }.map { integration in

@@ -16,9 +16,17 @@ extension Schedule {
 
     /// The last time after `moment`, and not after `limit`, at which another participant takes over.
     package func lastHandover(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
-        var last: Timestamp?
-        while let next = handover(after: last ?? moment, until: limit) { last = next }
-        return last
+        // Search backwards in growing windows, so that the cost depends on the age of the last handover, and
+        // not on the number of shifts since `moment`.
+        var (end, window): (Timestamp, GoDuration) = (limit, .hours(3))
+        while moment < end {
+            let start: Timestamp = max(moment, end - window)
+            var last: Timestamp?
+            while let next = handover(after: last ?? start, until: end) { last = next }
+            if let last { return last }
+            (end, window) = (start, min(GoDuration(nanoseconds: 8 * window.nanoseconds), Self.horizon))
+        }
+        return nil
     }
 
     package func cover(at moment: Timestamp) -> Cover? {
@@ -69,13 +77,5 @@ extension Schedule {
     package func overrideBoundary(after moment: Timestamp) -> Timestamp? {
         overrides.lazy.filter { $0.endsAt > moment }.map { $0.startsAt > moment ? $0.startsAt : $0.endsAt }
             .min()
-    }
-
-    /// The last handover after `moment`, and not after `limit`, at which an override begins or ends.
-    package func lastOverrideHandover(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
-        let edges = overrides.flatMap { [$0.startsAt, $0.endsAt] }.filter { moment < $0 && $0 <= limit }
-        return edges.sorted().last {
-            !participant(at: $0).sameBytes(as: participant(at: $0 - GoDuration(nanoseconds: 1)))
-        }
     }
 }

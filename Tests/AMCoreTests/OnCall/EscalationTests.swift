@@ -169,9 +169,9 @@ struct EscalationTests {
         scene.resolve("A", at: 500)
         #expect(
             scene.pages(until: 900, after: 0) == [
-                "10 one +A first notification", "310 two +A first notification",
-                "510 two -A all alerts resolved",
-                "510 one -A all alerts resolved",
+                "10 one +A first notification", "300 two +A first notification",
+                "600 two -A all alerts resolved",
+                "600 one -A all alerts resolved",
             ])
     }
 
@@ -183,6 +183,6 @@ struct EscalationTests {
         settings.schedules[0].rotations = [swap, Rotation(participants: ["one"])]
         var scene = EngineScene(settings, firing: "A")
         #expect(
-            scene.pages(until: 900) == ["310 two +A first notification", "610 one +A first notification"])
+            scene.pages(until: 900) == ["300 two +A first notification", "600 one +A first notification"])
     }
 }
