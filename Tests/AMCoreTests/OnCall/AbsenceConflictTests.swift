@@ -35,6 +35,42 @@ struct AbsenceConflictTests {
         #expect(!warnings.contains { $0.contains("has no shift") })
     }
 
+    @Test(arguments: [
+        (SilenceDraft.override(by: "team", of: nil, for: "two", 0...900), true),
+        (.override(by: "team", of: "rota", for: "two", 0...900), true),
+        // `all` has no shifts.
+        (.override(by: "team", of: nil, for: "all", 0...900), true),
+        // No step names `one`, and the route with the steps does not use `second`.
+        (.override(by: "team", of: nil, for: "one", 0...900), false),
+        (.override(by: "team", of: "second", for: "two", 0...900), false),
+        // Nobody is away.
+        (.override(by: "two", of: nil, for: "two", 0...900), false), (.override(by: "team", 0...900), false),
+    ])
+    func `the author of an absence is warned if a step names the person`(draft: SilenceDraft, warns: Bool)
+        throws
+    {
+        let scene = EngineScene(
+            .rotating(steps: [.to("two", after: 50), .to("all", after: 90, if: .failed)]))
+        let warnings = try OverridePreview(draft, in: scene.value.view(), at: scene.now.wall).warnings
+        #expect(
+            warnings.count { $0.contains(#"is still paged by an escalation step of "rota""#) }
+                == (warns ? 1 : 0))
+    }
+
+    @Test(arguments: [("two", "two"), ("lead", "team")])
+    func `a schedule with one participant lets the stand-in take the step`(step: String, paged: String) throws
+    {
+        var settings = Settings.rotating(steps: [.to(step, after: 50)])
+        settings.receivers.append(Receiver(name: "lead"))
+        settings.schedules.append(Schedule(name: "lead", rotations: [Rotation(participants: ["two"])]))
+        var scene = EngineScene(settings, firing: "A")
+        let draft = SilenceDraft.override(by: "team", of: nil, for: "two", 0...900)
+        let warnings = try OverridePreview(draft, in: scene.value.view(), at: scene.now.wall).warnings
+        scene.set(draft, at: 0)
+        #expect(scene.pages(until: 100) == ["60 \(paged) +A not acknowledged"])
+        #expect(warnings.contains { $0.contains("is still paged") } == (paged == "two"))
+    }
+
     @Test func `an absence whose stand-in has left is one problem, until the stand-in returns`() {
         var scene = EngineScene(.rotating())
         scene.set(.override(by: "two", for: "one", 150...200), at: 0)

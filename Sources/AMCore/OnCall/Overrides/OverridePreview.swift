@@ -32,10 +32,11 @@ package struct OverridePreview: Sendable {
         }
     }
 
-    /// Whole sentences: who would be on call while away, and then the earliest warning for each stand-in.
+    /// Whole sentences: who would be on call or paged while away, and then the earliest warning for each stand-in.
     package var warnings: [String] {
         var warned = Set<String>()
-        return conflicts.map(\.warning)
+        let steps: [String] = posted.filter { !range(of: $0).isEmpty }.compactMap(after.namedStepWarning)
+        return conflicts.map(\.warning) + steps
             + posted.sorted { $0.startsAt < $1.startsAt }.compactMap { part in
                 guard !warned.contains(part.standIn),
                     let text = after.warning(about: part, in: range(of: part))

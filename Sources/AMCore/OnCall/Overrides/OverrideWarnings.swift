@@ -71,6 +71,21 @@ extension Settings {
         return nil
     }
 
+    /// Returns a warning if an escalation step names the person who is away. An absence moves only shifts, so
+    /// that step still pages them. An absence from one schedule concerns only the routes that use it.
+    func namedStepWarning(about absence: Override) -> String? {
+        // People who name themselves as their stand-in are back for that time.
+        guard let person = absence.replaced, !person.sameBytes(as: absence.standIn) else { return nil }
+        let route: Route? = (allRoutes + implicitRoutes).first { route in
+            route.escalation.contains { $0.receiver.sameBytes(as: person) }
+                && absence.receiver.map { route.addressees.contains(where: $0.sameBytes) } != false
+        }
+        guard let route else { return nil }
+        let name: String = Quote.quote(person)
+        return "\(name) is still paged by an escalation step of \(Quote.quote(route.receiver)), because an "
+            + "absence covers only shifts. Let the step name a schedule whose only participant is \(name)."
+    }
+
     /// Returns a warning for the first time at which a step would notify the override's stand-in a second
     /// time.
     private func redundantStepWarning(of route: Route, by posted: Override, in range: Range<Timestamp>)
