@@ -19,6 +19,8 @@ struct ConfigDifference {
     let structure: [StructureDiff.Entry]
     /// Only receivers with a changed shift, in the order of the new file.
     let shifts: [ChangedShifts]
+    /// The overrides whose meaning changes, or nil if no server was asked for them.
+    let overrides: [ChangedOverride]?
     /// Whether one of the files has an on-call receiver.
     let hasOnCall: Bool
     let changes: [Change]
@@ -28,13 +30,17 @@ struct ConfigDifference {
 
     init(
         _ old: ComparedConfiguration, _ new: ComparedConfiguration, _ labels: [LabelSet], from origin: Origin,
-        at now: Timestamp
+        _ stored: ServerOverrides?, at now: Timestamp
     ) {
         self.old = old.path
         self.new = new.path
         self.origin = origin
         structure = StructureDiff(old, new).entries
-        let shifts = ChangedShifts.all(from: old.settings, to: new.settings, at: now)
+        var (oldRota, newRota): (Settings, Settings) = (old.settings, new.settings)
+        oldRota.apply(stored?.all ?? [])
+        newRota.apply(stored?.all ?? [])
+        overrides = stored.map { ChangedOverride.all(of: $0, from: oldRota, to: newRota, at: now) }
+        let shifts = ChangedShifts.all(from: oldRota, to: newRota, at: now)
         self.shifts = shifts
         hasOnCall = !old.settings.schedules.isEmpty || !new.settings.schedules.isEmpty
         count = labels.count
@@ -57,7 +63,7 @@ struct ConfigDifference {
         self.changes = changes
     }
 
-    var isSame: Bool { structure.isEmpty && shifts.isEmpty && changes.isEmpty }
+    var isSame: Bool { structure.isEmpty && shifts.isEmpty && changes.isEmpty && overrides?.isEmpty != false }
 
     private var noun: String { origin == .samples ? "made-up alert" : "alert" }
 }
@@ -90,6 +96,7 @@ extension ConfigDifference {
             out += "\n"
         }
         if hasOnCall { out += shiftsText(formats) + "\n" }
+        if let overrides, !overrides.isEmpty { out += ChangedOverride.text(overrides, formats) + "\n" }
         let affected = changes.reduce(0) { $0 + $1.labels.count }
         out += paint("What that means for alerts: \(affected) of \(count) \(plural(count)) differ", .bold)
         out += changes.isEmpty ? ".\n" : ":\n"
@@ -141,6 +148,7 @@ extension ConfigDifference {
                 return one
             })
         out.objects("turns", shifts.flatMap(\.json))
+        if let overrides { out.objects("overrides", overrides.map(\.json)) }
         out.objects(
             "changes",
             changes.map { change in

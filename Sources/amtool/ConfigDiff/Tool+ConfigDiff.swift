@@ -21,7 +21,7 @@ extension ToolCommand {
                 ) { $0.isEmpty ? "-" : $0 }.placeholder("<filename>"),
                 .toggle(
                     "live", \.asksServer, default: true,
-                    help: "Use the alerts of the server, if one is configured."),
+                    help: "Use the alerts and overrides of the server, if one is configured."),
                 .value(
                     "config.old-dir", \.oldConfigDirectory,
                     help: "The --config.dir of the current configuration, if it has another. Empty: none."
@@ -68,7 +68,8 @@ extension Tool {
             origin = .samples
         }
         let replay = try await replay(old.settings, new.settings)
-        let difference = ConfigDifference(old, new, labels, from: origin, at: system.now())
+        let overrides: ServerOverrides? = await serverOverrides(old.settings, new.settings)
+        let difference = ConfigDifference(old, new, labels, from: origin, overrides, at: system.now())
         if options.output == .json {
             var json = difference.json
             if let replay { json.object("replay", replay.json) }

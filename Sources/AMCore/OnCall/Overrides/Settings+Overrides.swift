@@ -50,7 +50,7 @@ extension Settings {
     }
 
     /// Gives each on-call receiver the overrides that apply to it and that the configuration allows.
-    mutating func apply(_ overrides: [Override]) {
+    package mutating func apply(_ overrides: [Override]) {
         let eligible = overrides.isEmpty ? [] : possibleStandIns
         var (valid, ignoredAbsences) = ([Override](), [Override]())
         for one in overrides where one.startsAt < one.endsAt {
