@@ -27,9 +27,11 @@ extension ToolCommand {
 extension Tool {
     func showOnCall() async throws(ToolError) {
         if options.showsOwnShifts { return try await showOwnShifts() }
+        // Read the clock before `--start` does, so that `--start=0s` is not in the past.
+        let now: Timestamp = system.now()
         let start = try time(options.start, flag: "start")
         let end = try time(options.end, flag: "end", from: start)
-        let first = start?.moment ?? system.now()
+        let first = start?.moment ?? now
         let last = end?.moment ?? first
         if let text = Schedule.rangeError(from: first, to: last) { throw ToolError(text) }
         let all: [APIOnCall]
@@ -48,7 +50,7 @@ extension Tool {
         }
         write(formats.text(all), isPainted: true)
         warnOfConflicts(all.flatMap(\.conflicts))
-        if readsFile, first < system.now() {
+        if readsFile, first < now {
             warn("Warning: past shifts are computed from this file. Only a server knows who was on call.")
         }
         if all.isEmpty { warn("Warning: no receiver of the configuration has on_call.") }
