@@ -39,7 +39,8 @@ import Testing
                     .sorted()
             })
         return CheckConfigRun.Environment(
-            files: files, zones: ZoneDatabase { _ in nil }, year: 2026, address: { _ in nil },
+            files: files, zones: ZoneDatabase { _ in nil }, now: Timestamp(seconds: 1_782_864_000),
+            address: { _ in nil },
             isDirectory: { $0 == "folder" ? true : contents[$0] == nil ? nil : false },
             standardInput: { input.map { Array($0.utf8) } },
             standardInputStatus: { _ in (input != nil, false) })

@@ -24,16 +24,18 @@ private struct Service: Hashable {
 /// A route with escalation steps, and the combinations of participants that it has in the coming years.
 private struct EscalationChain {
     let path: ConfigPath
-    let steps: [EscalationStep]
+    let route: Route
     /// The route's receiver, then its steps.
     let schedules: [Schedule]
     /// The distinct combinations, in the order in which they first occur.
     let lineups: [Lineup]
+
+    var steps: [EscalationStep] { route.escalation }
 }
 
 extension ConfigReview {
-    /// Finds escalation steps that reach nobody new, or that fail together with the receiver that they back
-    /// up.
+    /// Finds escalation steps that reach nobody new, that fail together with the receiver that they back
+    /// up, or whose timer runs although nobody is paged.
     mutating func reviewBackups() {
         var services: [String: Set<Service>] = [:]
         for receiver in written.document.receivers {
@@ -42,7 +44,9 @@ extension ConfigReview {
         }
         var reported = Set<[String]>()
         for chain in escalationChains {
-            let found = ownBackups(in: chain, services) + sharedServices(in: chain, services)
+            let found =
+                ownBackups(in: chain, services) + sharedServices(in: chain, services)
+                + gaps(in: chain, services)
             add(found.filter { reported.insert([$0.path.description, $0.message]).inserted })
         }
     }
@@ -58,7 +62,7 @@ extension ConfigReview {
             let found = known[key] ?? lineups(of: schedules, on: route)
             known[key] = found
             all.append(
-                EscalationChain(path: path, steps: route.escalation, schedules: schedules, lineups: found))
+                EscalationChain(path: path, route: route, schedules: schedules, lineups: found))
         }
         return all
     }
@@ -128,6 +132,29 @@ extension ConfigReview {
             suggestion: swap == nil
                 ? "Give both receivers the same shifts, with the participants in another order."
                 : "Give the other receiver a rotation for the same time interval, with another participant.")
+    }
+
+    /// Finds the participants without integrations who are on call for the route's receiver. The escalation timer
+    /// runs during their shifts, so the next participant may be paged together with all steps.
+    private func gaps(in chain: EscalationChain, _ services: [String: Set<Service>]) -> [ReviewFinding] {
+        // A child without matchers leaves the route no alerts. The root route needs such a child, because it
+        // cannot have time intervals.
+        guard let schedule = settings.schedule(named: chain.route.receiver),
+            chain.route.activeTimeIntervals.isEmpty, !chain.route.children.contains(where: \.matchers.isEmpty)
+        else { return [] }
+        return chain.lineups.map { $0.levels[0] }.filter { services[$0.participant]?.isEmpty == true }.map {
+            own in
+            let name: String = Quote.quote(schedule.name)
+            return ReviewFinding(
+                .warning, "member-notifies-nobody",
+                at: path(ofRotation: own.rotation, in: schedule).key("receivers"),
+                "\(Quote.quote(own.participant)) has no integrations, so in their shifts \(name) pages nobody "
+                    + "while its escalation timer runs",
+                suggestion:
+                    "Add an integration. If nobody is meant to be on call then, set active_time_intervals on "
+                    + "each route to \(name). For the root route, add a last child without matchers that has them."
+            )
+        }
     }
 
     /// Finds a service whose outage would break both the route's receiver and all its steps with `if:

@@ -11,6 +11,8 @@ extension ConfigReview {
             let outlook = ScheduleOutlook(settings.asSchedule(receiver.name), in: options.year)
             for (index, rotation) in rotations.enumerated() {
                 reviewShifts(ofRotation: index, outlook)
+                reviewStart(ofRotation: index, outlook)
+                if rotation.zoneInterval == nil { reviewMissingZone(ofRotation: index, in: outlook.schedule) }
                 // Stop at a rotation that is always active. `reviewOnCall` reports the rotations after it as
                 // unreachable.
                 if rotation.activeTimeIntervals.isEmpty { break }
@@ -62,6 +64,32 @@ extension ConfigReview {
                 + "UTC, although its rotation is in \(zone.name)",
             suggestion:
                 "Add location: \(zone.name) to each of its entries, or location: UTC if that is meant.")
+    }
+
+    /// Other paging services begin a rotation at its start. Here it only anchors the order of the shifts.
+    private mutating func reviewStart(ofRotation index: Int, _ outlook: ScheduleOutlook) {
+        let rotation: Rotation = outlook.schedule.rotations[index]
+        guard let now = options.now, rotation.hasHandovers else { return }
+        let early: [String] = outlook.participants(beforeStartOf: index, from: now)
+        guard !early.isEmpty else { return }
+        add(
+            .warning, "shift-start-in-future", at: path(ofRotation: index, in: outlook.schedule).key("start"),
+            "this rotation of \(Quote.quote(outlook.schedule.name)) applies before its start, because shifts are "
+                + "also counted backwards: until \(rotation.start.text) (\(rotation.zone.name)), it puts "
+                + "\(early.map { Quote.quote($0) }.joined(separator: ", then ")) on call",
+            suggestion: "Put whoever is to be on call first, and set start to the beginning of their shift.")
+    }
+
+    private mutating func reviewMissingZone(ofRotation index: Int, in schedule: Schedule) {
+        let rotation: Rotation = schedule.rotations[index]
+        guard rotation.hasHandovers,
+            let zone = rotation.intervals?.compactMap(\.zone).first(where: { !$0.isAlwaysUTC })
+        else { return }
+        add(
+            .warning, "shift-start-in-utc", at: path(ofRotation: index, in: schedule).key("start"),
+            "this rotation of \(Quote.quote(schedule.name)) has no location, so its start and its handovers are "
+                + "in UTC, although its time interval is in \(zone.name)",
+            suggestion: "Add location: \(zone.name) to the rotation, or location: UTC if that is meant.")
     }
 
     private mutating func reviewShifts(ofRotation index: Int, _ outlook: ScheduleOutlook) {

@@ -8,6 +8,8 @@ package struct ReviewOptions: Sendable {
     package var retention: GoDuration
     /// The current year. If nil, no interval is reported as past.
     package var year: Int?
+    /// The current time. If nil, no `start` of a rotation is reported as future.
+    package var now: Timestamp?
     /// Whether to look for the files that the configuration names.
     package var looksForFiles: Bool
     /// `--web.ack-url`, or else `--web.external-url`. Empty if the server has neither, and nil if unknown.

@@ -25,6 +25,8 @@ extension Rotation {
     }
 
     var isWeekly: Bool { if case .weekly = recurrence { true } else { false } }
+
+    var hasHandovers: Bool { Set(participants).count > 1 }
 }
 
 /// Simulates the coming years of a schedule to see who is on call.
@@ -68,6 +70,22 @@ struct ScheduleOutlook {
         let others = Set(
             schedule.rotations.indices.filter { $0 != index }.flatMap { schedule.rotations[$0].participants })
         return schedule.rotations[index].participants.filter { !others.contains($0) }
+    }
+
+    /// Returns whom a rotation puts on call between `now` and its `start`, in the order of their first shifts.
+    func participants(beforeStartOf index: Int, from now: Timestamp) -> [String] {
+        let rotation: Rotation = schedule.rotations[index]
+        let (start, count): (Timestamp, Int) = (
+            rotation.start.moment(in: rotation.zone), Set(rotation.participants).count
+        )
+        var (at, found): (Timestamp, [String]) = (now, [])
+        for _ in 0..<Self.maxSteps {
+            guard at < start, found.count < count else { break }
+            let participant: String = rotation.participant(at: at)
+            if schedule.rotation(at: at) == index, !found.contains(participant) { found.append(participant) }
+            at = schedule.boundary(after: at)
+        }
+        return found
     }
 
     /// Returns the problem of a rotation, or nil if it has none or its intervals are never active.

@@ -52,7 +52,8 @@ struct RotationSettings: Sendable {
         }
         if isLast, !activeTimeIntervals.isEmpty {
             throw ConfigError(
-                "the last rotation must not have active_time_intervals: nobody would be on call outside them",
+                "the last rotation must not have active_time_intervals: nobody would be on call outside them. "
+                    + "For working hours, set them on the route",
                 at: path)
         }
     }

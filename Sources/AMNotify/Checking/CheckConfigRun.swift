@@ -11,8 +11,7 @@ package struct CheckConfigRun {
     package struct Environment {
         let files: FileAccess
         let zones: ZoneDatabase
-        /// The current year.
-        let year: Int
+        let now: Timestamp
         /// Parses an IP address of the access file.
         let address: @Sendable (String) -> IPAddress?
         /// Returns whether a path is a directory, or nil if it does not exist.
@@ -24,14 +23,14 @@ package struct CheckConfigRun {
         let standardInputStatus: (String) -> (isPresent: Bool, isUnreadFile: Bool)
 
         package init(
-            files: FileAccess, zones: ZoneDatabase, year: Int,
+            files: FileAccess, zones: ZoneDatabase, now: Timestamp,
             address: @escaping @Sendable (String) -> IPAddress?, isDirectory: @escaping (String) -> Bool?,
             standardInput: @escaping () -> [UInt8]?,
             standardInputStatus: @escaping (String) -> (isPresent: Bool, isUnreadFile: Bool)
         ) {
             self.files = files
             self.zones = zones
-            self.year = year
+            self.now = now
             self.address = address
             self.isDirectory = isDirectory
             self.standardInput = standardInput
@@ -99,7 +98,9 @@ package struct CheckConfigRun {
             }
         }
         var review = ReviewOptions(
-            retention: options.retention, year: environment.year, looksForFiles: options.looksForFiles)
+            retention: options.retention, year: CivilTime(environment.now).date.year,
+            looksForFiles: options.looksForFiles)
+        review.now = environment.now
         review.linkBase = [options.ackURL, options.externalURL].first { !$0.isEmpty }
         var wanted = ConfigCheck.Options(
             environment: DecodingEnvironment(dialect: dialect, zones: environment.zones),

@@ -11,7 +11,7 @@ extension CheckConfigRun.Environment {
         let zones = ZoneFiles.database()
         return CheckConfigRun.Environment(
             files: .system, zones: zones,
-            year: CivilTime(SystemClock.now().wall).date.year,
+            now: SystemClock.now().wall,
             address: { IPAddress(literal: $0) },
             isDirectory: { path in
                 var status = stat()

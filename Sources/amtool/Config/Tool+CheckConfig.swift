@@ -19,7 +19,7 @@ extension ToolCommand {
 extension Tool {
     func checkConfig() throws(ToolError) {
         let environment = CheckConfigRun.Environment(
-            files: system.files, zones: system.zones(), year: CivilTime(system.now()).date.year,
+            files: system.files, zones: system.zones(), now: system.now(),
             address: { IPAddress(literal: $0) },
             isDirectory: system.isDirectory,
             standardInput: {

@@ -13,8 +13,9 @@ struct PassingTimeTests {
         atLeast severity: ReviewFinding.Severity = .note
     ) -> Set<String> {
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
-        let all: [ReviewFinding] = configuration.review(
-            ReviewOptions(year: year, looksForFiles: false), files: files)
+        var options = ReviewOptions(year: year, looksForFiles: false)
+        options.now = Timestamp(rfc3339: "\(year)-07-01T00:00:00Z")
+        let all: [ReviewFinding] = configuration.review(options, files: files)
         return Set(all.filter { $0.severity >= severity }.map { "\($0.severity.name) \($0.code)" })
     }
 
@@ -49,7 +50,13 @@ struct PassingTimeTests {
             }
             checked += 1
             let later: Set<String> = Self.findings(loaded, in: year + 5, atLeast: .warning)
-            #expect(later.subtracting(Self.findings(loaded, in: 2026)) == [], "\(text)")
+            let first: Set<String> = Self.findings(loaded, in: 2026)
+            #expect(later.subtracting(first) == [], "\(text)")
+            #expect(!first.contains { $0.contains(" shift-start-") }, "\(text)")
+            // The people who complete a fragment have no integrations.
+            if text.contains("_configs") {
+                #expect(!first.contains("warning member-notifies-nobody"), "\(text)")
+            }
         }
         #expect(checked > 40)
     }

@@ -18,6 +18,8 @@ struct ScheduleFindingTests {
         - {name: holiday, time_intervals: [{months: [december], days_of_month: ['24:26'], location: UTC}]}
         - {name: august, time_intervals: [{months: [august], location: UTC}]}
         - {name: summer, time_intervals: [{months: ['june:august'], location: UTC}]}
+        - name: christmas
+          time_intervals: [{years: ['2026'], months: [december], days_of_month: ['24:26'], location: Asia/Shanghai}]
         - name: fourth-thursday
           time_intervals: [{months: [november], days_of_month: ['22:28'], weekdays: [thursday], location: UTC}]
         """
@@ -26,7 +28,9 @@ struct ScheduleFindingTests {
     private static func review(_ text: String) throws -> [ReviewFinding] {
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         let others = ["receiver-unused", "interval-unused", "interval-never", "secret-in-configuration"]
-        return try Loading.load(text).review(ReviewOptions(year: 2026, looksForFiles: false), files: files)
+        var options = ReviewOptions(year: 2026, looksForFiles: false)
+        options.now = Timestamp(rfc3339: "2026-03-04T12:00:00Z")
+        return try Loading.load(text).review(options, files: files)
             .filter { !others.contains($0.code) }
     }
 
@@ -113,6 +117,9 @@ struct ScheduleFindingTests {
             ["note shift-interval-without-year"]
         ),
         ([rotation("a", in: "summer"), rotation("b")], []),
+        ([rotation("a, b", "every: 1d", in: "christmas"), rotation("c")], ["warning shift-start-in-utc"]),
+        ([rotation("a, b", "every: 1d, location: UTC", in: "christmas"), rotation("c")], []),
+        ([rotation("a", in: "christmas"), rotation("b, c")], []),
         ([rotation("a", in: "fourth-thursday"), rotation("b")], []),
     ]
 
@@ -121,6 +128,65 @@ struct ScheduleFindingTests {
         throws
     {
         #expect(try Self.codes(Self.file(rotations.joined(separator: ", "))) == codes)
+    }
+
+    private static func christmas(from start: String) -> String {
+        "{receivers: [a, b], start: \(start), every: 1d, location: Asia/Shanghai, "
+            + "active_time_intervals: [christmas]}, {receivers: [c]}"
+    }
+
+    /// It is Wednesday 2026-03-04, 12:00 UTC.
+    private static let starts: [(String, String?)] = [
+        (
+            "{receivers: [a, b, c], start: 2026-03-09 09:00}",
+            #"until 2026-03-09 09:00 (UTC), it puts "c" on call"#
+        ),
+        ("{receivers: [a, b, c], start: 2026-03-16 09:00}", #"puts "b", then "c" on call"#),
+        ("{receivers: [a, b], start: 9999-01-01 09:00, every: 1h}", #", then "#),
+        ("{receivers: [a, b], start: 2026-03-04 12:01}", #"puts "b" on call"#),
+        ("{receivers: [a, b], start: 2026-03-04 12:00}", nil),
+        ("{receivers: [a, b], start: 2026-03-04 19:00, location: Asia/Shanghai}", nil),
+        ("{receivers: [a], start: 2026-03-09 09:00}", nil),
+        (christmas(from: "2026-12-24 00:00"), nil),
+        (christmas(from: "2026-12-24 09:00"), #"puts "b" on call"#),
+        // An earlier rotation applies until the start, or only for a part of that time.
+        (rotation("c", in: "weekdays") + ", {receivers: [a, b], start: 2026-03-07 00:00}", nil),
+        (
+            rotation("c", in: "weekdays") + ", {receivers: [a, b], start: 2026-03-09 00:00}",
+            #"puts "b" on call"#
+        ),
+    ]
+
+    @Test(arguments: starts)
+    func `a future start is reported if the rotation applies before it`(rotations: String, text: String?)
+        throws
+    {
+        let found = try Self.review(Self.file(rotations))
+        #expect(
+            found.map { "\($0.severity.name) \($0.code)" }
+                == (text == nil ? [] : ["warning shift-start-in-future"]))
+        if let text { #expect(found.first?.message.contains(text) == true) }
+    }
+
+    private static let step = "escalate: [{after: 1m, receiver: second}]"
+
+    private static let gaps: [(String, Bool)] = [
+        (step, true), ("", false), ("routes: [{matchers: [x=y], \(step)}]", true),
+        ("routes: [{matchers: [x=y], active_time_intervals: [weekdays], \(step)}]", false),
+        ("routes: [{matchers: [x=y], mute_time_intervals: [weekend], \(step)}]", false),
+        ("routes: [{matchers: [x=y], mute_time_intervals: [office], \(step)}]", true),
+        ("\(step), routes: [{matchers: [x=y], active_time_intervals: [weekdays], \(step)}]", true),
+        ("\(step), routes: [{active_time_intervals: [weekdays], \(step)}]", false),
+        ("\(step), routes: [{matchers: [x=y], \(step)}]", true),
+    ]
+
+    @Test(arguments: gaps)
+    func `a participant without integrations is reported once if steps run in their shifts`(
+        route: String, isReported: Bool
+    ) throws {
+        let text = Self.file(Self.rotation("a", in: "weekdays") + ", {receivers: [nobody]}", route: route)
+            .replacing("- {name: a,", with: "- {name: nobody}\n- {name: a,")
+        #expect(try Self.codes(text) == (isReported ? ["warning member-notifies-nobody"] : []))
     }
 
     private static let backups: [([String], [String], [String])] = [
