@@ -95,3 +95,46 @@ receivers: [{{name: day}}, {{name: night, pagerduty_configs: [{{routing_key: mad
             expect: [{at: 30s, receiver: night, firing: 1}, {at: 80m30s, receiver: night, resolved: 1}]
     """
     reader.type(f"amtool config test {reader.machine.write('night.yml', suite)}")
+
+
+@pytest.fixture
+def rota_reader(machine, amserver, amtool):
+    reader = Reader(machine, amserver, amtool)
+    rotation = block("on-call", "Set up a rotation", "yaml")
+    recipe = block("on-call", "Move from a paging service", "yaml")
+    reader.configure(re.sub(r"^route:\n(  .*\n)+", recipe, rotation, flags=re.MULTILINE))
+    return reader
+
+
+def test_the_recipes_for_working_hours_page_in_the_morning(rota_reader):
+    rota_reader.type("amserver check-config --strict alertmanager.yml")
+    suite = """
+        config: alertmanager.yml
+        time_zone: Europe/Berlin
+        start: 2026-01-06 03:02
+        tests:
+          - name: working hours
+            alerts: [{labels: {alertname: Late, service: reports}}]
+            until: Tue 09:16
+            expect:
+              - {at: ['Tue 09:00', 'Tue 09:05'], receiver: engineer-1}
+              - {at: 'Tue 09:15', receiver: team}
+          - name: low urgency
+            alerts: [{labels: {alertname: Slow, severity: warning}}]
+            until: Tue 09:16
+            expect:
+              - {at: [30s, 4h5m30s, 'Tue 09:15'], receiver: team}
+              - {at: ['Tue 09:00', 'Tue 09:05'], receiver: engineer-1}
+    """
+    rota_reader.type(f"amtool config test {rota_reader.machine.write('hours.yml', suite)}")
+
+
+def test_the_shifts_of_a_file_warn_only_of_the_past(rota_reader):
+    for flag, warns in (
+        ("", False),
+        ("--end=1w", False),
+        ("--start=0s", False),
+        ("--start=2026-01-05", True),
+    ):
+        printed = rota_reader.type(f"amtool oncall --config.file=alertmanager.yml {flag} 2>&1")
+        assert ("past shifts" in printed) == warns, flag
