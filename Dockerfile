@@ -13,11 +13,11 @@ RUN /src/scripts/release.sh && mkdir /distroless /shell && cd /src/.build-releas
 FROM scratch AS distroless
 COPY --from=build /distroless /
 USER 65534:65534
-ENV PATH=/bin
+ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 WORKDIR /alertmanager
 VOLUME /alertmanager
 EXPOSE 9093/tcp 9094/tcp 9094/udp
-HEALTHCHECK --interval=5s --start-period=90s --retries=9 CMD ["/bin/amtool", "--timeout=5s", "ping"]
+HEALTHCHECK --interval=5s --start-period=90s --retries=9 CMD ["/bin/amtool", "--timeout=5s", "ping", "--find-server"]
 ENTRYPOINT ["/bin/alertmanager"]
 CMD ["--config.file=/etc/alertmanager/alertmanager.yml", "--storage.path=/alertmanager"]
 

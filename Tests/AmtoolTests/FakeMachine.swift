@@ -15,7 +15,7 @@ final class FakeMachine: Sendable {
         var code: Int32 = 0
     }
 
-    /// Returns the status and the body of a response.
+    /// Returns the status and the body of a response. The status 0 refuses the connection.
     typealias Server = @Sendable (_ method: String, _ target: String, _ body: String) -> (Int, String)
 
     /// The fixed time of all runs.
@@ -130,6 +130,11 @@ final class FakeMachine: Sendable {
                     if target != "/status" || body != "" {
                         let record = [request.method, target, body].joined(separator: " ")
                         received.withLock { $0.append(record) }
+                    }
+                    if status == 0 {
+                        return .failure(
+                            TransportFailure(
+                                .connection, operation: "Get", url: request.url, cause: "connection refused"))
                     }
                     return .success(
                         IncomingResponse(status: status, headers: headers, body: Array(text.utf8)))

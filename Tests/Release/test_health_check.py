@@ -1,4 +1,4 @@
-"""The image's health check, which does not know the flags of the server."""
+"""The image's health check, which is the same for all flags of the server."""
 
 import signal
 
@@ -19,6 +19,11 @@ FLAGS = [
     "--web.external-url=https://alerts.example.org/prefix",
     "--web.access-file=/etc/access.yml",
     *(f"--web.config.file=/etc/{name}" for name in FILES if name != "access.yml"),
+]
+ADDRESSES = [
+    (["--web.listen-address=:9000", "--web.config.file=/etc/mutual.yml"], "localhost:9000"),
+    (["--web.listen-address", "10.0.0.7:9093"], "10.0.0.7:9093"),
+    (["@/etc/flags"], "127.0.0.2:9002"),
 ]
 
 
@@ -45,11 +50,20 @@ class HealthCheck(ImageCase):
                 self.check(url=url)
             self.assertEqual(server.stop(), 0)
 
-    def test_it_asks_only_the_given_port_and_fails_for_a_server_that_hangs(self) -> None:
+    def test_it_finds_a_server_on_any_address(self) -> None:
+        (self.files / "etc/flags").write_text("--web.listen-address=127.0.0.2:9002\n")
+        (self.files / "etc/flags").chmod(0o644)
+        for flags, address in ADDRESSES:
+            server = self.serve(self.enter, [*self.settings["Cmd"], "--cluster.listen-address=", *flags])
+            self.assertIn(f"http://{address} responds", self.check())
+            self.assertEqual(server.stop(), 0)
+
+    def test_it_asks_only_a_given_url_and_fails_for_a_server_that_hangs(self) -> None:
         server = self.serve(self.enter, [*self.settings["Cmd"], "--web.listen-address=:9000"])
-        self.assertIn("connection refused", self.check(status=1))
+        self.assertIn("connection refused", self.check(url="http://localhost:9093", status=1))
+        self.assertIn("connection refused", run(*self.enter, "amtool", "ping", status=1, env=ENVIRONMENT))
         self.check(url="http://localhost:9000")
         self.addCleanup(server.child.send_signal, signal.SIGCONT)
         server.child.send_signal(signal.SIGSTOP)
-        for scheme in ("http", "https"):
-            self.check("--timeout=200ms", url=f"{scheme}://localhost:9000", status=1)
+        for url in ("", "http://localhost:9000", "https://localhost:9000"):
+            self.assertIn("localhost:9000", self.check("--timeout=200ms", url=url, status=1))

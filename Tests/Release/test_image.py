@@ -17,6 +17,15 @@ OPERATOR_FLAGS = """
     --cluster.peer=main-0.operated:9094 --cluster.peer=main-1.operated:9094 --cluster.peer=main-2.operated:9094
     --web.config.file=/etc/alertmanager/web-config.yaml
 """
+# Does what the scripts and Dockerfiles of users do in Alertmanager's image.
+ENTRY_POINT = """#!/usr/bin/env sh
+set -e
+cd /etc/alertmanager
+mkdir templates ~nobody/.aws
+cat /template.yml >alertmanager.yml
+sed -i s/PLACEHOLDER/team/g alertmanager.yml
+exec alertmanager "$@"
+"""
 
 
 class ImageCase(Case):
@@ -65,6 +74,7 @@ class ImageCase(Case):
         health_check = [*enter, *self.settings["Healthcheck"]["Test"][1:]]
         server = self.serve(enter, self.settings["Cmd"])
         run(*health_check, env=ENVIRONMENT)
+        server.wait_for("level=WARN.*receiver-notifies-nobody")
         self.configure()
         API().text("/-/reload", {})
         self.hook.expect_notification_from(API())
@@ -96,6 +106,20 @@ class Images(ImageCase):
         self.assertIn(
             "amserver.db", run(*self.check_defaults(), "sh", "-c", "ls /alertmanager", env=ENVIRONMENT)
         )
+
+    def test_an_entry_point_script_writes_the_configuration(self) -> None:
+        self.unpack("image", VERSION)
+        (self.files / "usr/local/bin").mkdir(parents=True)
+        (self.files / "usr/local/bin/start").write_text(ENTRY_POINT)
+        (self.files / "template.yml").write_text(self.hook.configuration.replace("team", "PLACEHOLDER"))
+        run("chmod", "--recursive", "a+rx", self.files / "usr/local", self.files / "template.yml")
+        self.mount("--types=proc", "proc", self.files / "proc")
+        enter = ["chroot", f"--userspec={self.settings['User']}", str(self.files)]
+        self.assertEqual(run(*enter, "sh", "-c", "echo ~root ~nobody", env=ENVIRONMENT), "/root /home\n")
+        server = self.start(*enter, "env", "-i", *self.settings["Env"], "start", *self.settings["Cmd"])
+        server.wait_for("Listening on")
+        self.hook.expect_notification_from(API())
+        self.assertNotIn("notifies-nobody", server.log.read_text())
 
     def test_the_distroless_image_notifies_and_has_no_other_program(self) -> None:
         self.unpack("distroless", f"{VERSION}-distroless")

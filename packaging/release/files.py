@@ -16,6 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 class File:
     content: bytes
     mode: int = 0o644
+    owner: int = 0
 
 
 @dataclass(frozen=True)
@@ -86,8 +87,8 @@ def as_tar(tree: Tree, time: int) -> bytes:
             header = tarfile.TarInfo(path)
             header.mtime = time
             match entry:
-                case File(content, mode):
-                    header.size, header.mode = len(content), mode
+                case File(content, mode, owner):
+                    header.size, header.mode, header.uid, header.gid = len(content), mode, owner, owner
                 case Link(target, is_hard=True):
                     sibling = str(PurePosixPath(path).with_name(target))
                     header.type, header.linkname, header.mode = tarfile.LNKTYPE, sibling, 0o755

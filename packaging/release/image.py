@@ -58,9 +58,12 @@ def system_files() -> tuple[Tree, list[Component]]:
         # Trivy recognises Debian only by this file.
         "etc/debian_version": read("/etc/debian_version"),
         "etc/nsswitch.conf": File(b"hosts: files dns\n"),
-        "etc/passwd": File(b"root:x:0:0::/:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n"),
+        # Container engines take HOME from here, so users mount `.aws` where Alertmanager's image has it.
+        "etc/passwd": File(b"root:x:0:0::/root:/bin/sh\nnobody:x:65534:65534::/home:/bin/sh\n"),
         "etc/group": File(b"root:x:0:\nnobody:x:65534:\n"),
         **{name: Folder() for name in ("dev", "proc", "sys")},
+        "home": Folder(owner=NOBODY),
+        "root": Folder(0o700),
         "tmp": Folder(0o1777),
     }
     return tree, packages
@@ -72,7 +75,9 @@ def layers(contents: Contents) -> list[Layer]:
     programs: Tree = {
         **below("bin", contents.programs),
         "bin/alertmanager": Link("amserver"),
-        "etc/alertmanager/alertmanager.yml": read("packaging/alertmanager.yml"),
+        # Entry point scripts write the configuration when the container starts.
+        "etc/alertmanager": Folder(owner=NOBODY),
+        "etc/alertmanager/alertmanager.yml": File(read("packaging/alertmanager.yml").content, owner=NOBODY),
         "alertmanager": Folder(0o775, NOBODY),
         **below("usr/share/doc/amserver", contents.notices(contents.linked + packages)),
     }
@@ -80,6 +85,7 @@ def layers(contents: Contents) -> list[Layer]:
     shell: Tree = {
         **{f"bin/{name}": Link("busybox") for name in output(BUSYBOX, "--list").split()},
         "bin/busybox": read(BUSYBOX, 0o755),
+        "usr/bin/env": Link("../../bin/env"),
         **package_records(busybox),
         **below("usr/share/doc/amserver", contents.notices(contents.linked + packages + busybox)),
     }

@@ -57,6 +57,14 @@ extension Configuration {
         return written.directoryProblems + located(review.findings)
     }
 
+    /// The warnings of `review` about receivers that notify nobody. They are not among `problems`, because
+    /// such a receiver may be intended, as for a `Watchdog` alert. The server only logs them.
+    package func silentReceiverWarnings() -> [ReviewFinding] {
+        var review = ConfigReview(written: written, settings: settings, options: ReviewOptions())
+        review.reviewSilentReceivers()
+        return located(review.findings.filter { $0.severity >= .warning })
+    }
+
     /// Findings with their locations, in the order of the file.
     package func located(_ findings: [ReviewFinding]) -> [ReviewFinding] {
         findings.map { $0.located(in: written.locations) }.enumerated()

@@ -88,7 +88,7 @@ struct ConfigurationFile: Sendable {
         let collector = try collector(options.isShadow ? nil : configuration.tracing)
         let problems: [ReviewFinding] =
             try checkLibcurl(configuration, isReload: isReload) + problems(of: configuration, templates)
-        for problem in problems { log(problem.logLine) }
+        for finding in problems + configuration.silentReceiverWarnings() { log(finding.logLine) }
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
             // A read-only server rejects acknowledgements, so its messages get no acknowledgement links. A

@@ -74,6 +74,9 @@ struct ToolOptions {
 
     var history = HistoryFlags()
 
+    /// For `ping`.
+    var findsServer = false
+
     /// For all commands that read a configuration file.
     var additions = ConfigAdditions()
 

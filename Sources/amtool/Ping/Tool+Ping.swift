@@ -12,18 +12,42 @@ extension ToolCommand {
             Any HTTP status or TLS alert counts, so no route prefix and no credentials are needed. It sends \
             no credentials, uses no proxy and does not verify the server's certificate.
             """,
-            action: Tool.ping)
+            flags: [
+                .toggle(
+                    "find-server", \.findsServer,
+                    help: "If no URL is set, also try the listen addresses of the running servers.")
+            ], action: Tool.ping)
     }
 }
 
 // `amtool ping`, which is the health check of the container image.
 extension Tool {
-    /// Succeeds on any HTTP or TLS response. The health check does not know the server's flags, so a route
-    /// prefix (404), a password (401) or a required client certificate must not fail it.
     func ping() async throws(ToolError) {
+        guard options.url.isEmpty else { return try await ping(options.url) }
+        guard options.findsServer else { return try await ping(Self.defaultURL) }
+        var failures: [String] = []
+        func responds(_ url: String) async -> Bool {
+            do throws(ToolError) {
+                try await ping(url)
+                return true
+            } catch {
+                failures.append(error.text)
+                return false
+            }
+        }
+        if await responds(Self.defaultURL) { return }
+        for url in ServerProcesses(files: system.files).urls where url != Self.defaultURL {
+            if await responds(url) { return }
+        }
+        throw ToolError(failures.joined(separator: "\n"), hasBlankLine: false)
+    }
+
+    /// Succeeds on any HTTP or TLS response. The health check has none of the server's settings, so a route
+    /// prefix (404), a password (401) or a required client certificate must not fail it.
+    private func ping(_ url: String) async throws(ToolError) {
         let server: String
         do throws(ClientError) {
-            server = try APIAddress(options.url.isEmpty ? Self.defaultURL : options.url).root
+            server = try APIAddress(url).root
         } catch {
             throw ToolError(error.description)
         }
