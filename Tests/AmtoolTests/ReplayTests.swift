@@ -254,6 +254,48 @@ import Testing
         #expect(replay["alerts"]?.integer == 3 && replay["silences"]?.integer == 2)
     }
 
+    private static func byPeer(_ record: String) -> String { record.dropLast() + #","byPeer":true}"# }
+
+    /// What a node gets from its peers when it joins, with the original times.
+    private static let ofPeers = [
+        record(1, "silence", #""action":"created","# + silence("Muted", 1, week + 60)),
+        record(2, "notification", #""outcome":"delivered""#),
+        record(week - 500, "notification", #""outcome":"delivered""#),
+    ].map(byPeer)
+
+    @Test(arguments: [true, false])
+    func `the history begins with the first record of the node itself`(isExport: Bool) async throws {
+        let joined = Self.week - 120
+        let records =
+            Self.ofPeers + [Self.started(joined)] + Self.incident("Muted", joined + 5, joined + 50)
+            + [Self.fired("A", joined + 70), Self.started(Self.week)]
+        func replay(hours: Int) async throws -> JSONValue {
+            guard isExport else { return try await Self.ask(records, hours: hours) }
+            return try Self.replay(
+                await Self.run(records.joined(separator: "\n"), ["-o", "json", "--replay=\(hours)h"]))
+        }
+        let long = try await replay(hours: 12)
+        #expect(long["warnings"]?.array?.map(\.string) == ["The history does not reach back 12 hours."])
+        #expect(long["from"]?.string == Self.time(joined))
+        // The peer's silence still mutes.
+        let whole = try await replay(hours: 2)
+        #expect(whole["warnings"]?.array == [] && whole["silences"]?.integer == 1)
+        #expect(Self.counts(whole) == ["team 1 1"])
+    }
+
+    @Test func `an old node is not taken for a new one because a peer has sent the notifications`()
+        async throws
+    {
+        let records = Self.incident("Old", 0, 1) + Self.ofPeers + [Self.fired("A", Self.week - 10)]
+        let replay = try await Self.ask(records, hours: 12)
+        #expect(replay["warnings"]?.array == [] && replay["from"]?.string == Self.time(Self.week - 720))
+    }
+
+    @Test func `an export with only the records of peers is refused`() async {
+        let run = await Self.run(Self.ofPeers.joined(separator: "\n"))
+        #expect(run.code == 2 && run.errors.contains("export: it has only the records of peers"))
+    }
+
     @Test func `an alert that the server has lost fires until its next start`() async throws {
         let begin = Self.week - 1000
         let replay = try await Self.ask([Self.fired("A", begin), Self.started(begin + 60)], hours: 48)

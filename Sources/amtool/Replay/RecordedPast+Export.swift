@@ -18,7 +18,8 @@ extension RecordedPast {
             }
             progress(Double(line.endIndex) / Double(bytes.count))
         }
-        if span == nil { throw ToolError("\(path): there is no record to play; \(Self.advice)") }
+        if end == nil { throw ToolError("\(path): there is no record to play; \(Self.advice)") }
+        if start == nil { throw ToolError("\(path): it has only the records of peers; \(Self.advice)") }
     }
 
     private static func record(in line: [UInt8], isLast: Bool) throws(ToolError) -> APIHistoryRecord {

@@ -29,8 +29,11 @@ struct RecordedPast {
     /// In the order in which they were added.
     private var entries: [Entry] = []
     private(set) var labels: [Fingerprint: LabelSet] = [:]
-    /// The times of the oldest and the newest record, or nil if there is none.
-    private(set) var span: ClosedRange<Timestamp>?
+    /// The time of the node's own oldest record, or nil if there is none. The peers' records do not count: a
+    /// node that joins gets their silences and notifications with the original times, but no past alerts.
+    private(set) var start: Timestamp?
+    /// The time of the newest record, or nil if there is none.
+    private(set) var end: Timestamp?
     /// Nil if the records come from an export.
     private(set) var present: Present?
     /// The kinds of the records that were skipped, because they are from a later version or damaged.
@@ -46,10 +49,11 @@ struct RecordedPast {
     }
 
     mutating func add(_ record: APIHistoryRecord) {
-        // Skip records of shifts. They are kept far longer than the others, and would make `span` too long.
+        // Skip records of shifts. They are kept far longer than the others, and would make `start` too early.
         guard record.turn == nil else { return }
         let time = record.time.moment
-        span = min(span?.lowerBound ?? time, time)...max(span?.upperBound ?? time, time)
+        if !record.isByPeer { start = min(start ?? time, time) }
+        end = max(end ?? time, time)
         if let content = content(of: record) { entries.append(Entry(time: time, content: content)) }
     }
 

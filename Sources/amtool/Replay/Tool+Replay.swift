@@ -64,14 +64,16 @@ extension Tool {
         let past = try RecordedPast(export: try system.text(of: path), path: path) {
             progress.show("Reading the export", $0)
         }
-        guard let all = past.span else { preconditionFailure("an export without records is refused") }
-        let from = span.map { max(all.lowerBound, all.upperBound - $0) } ?? all.lowerBound
-        guard all.upperBound - from <= Self.maxReplayDuration else {
+        guard let start = past.start, let end = past.end else {
+            preconditionFailure("an export without records of its node is refused")
+        }
+        let from = span.map { max(start, end - $0) } ?? start
+        guard end - from <= Self.maxReplayDuration else {
             throw ToolError(
-                "\(path): its records are from \(from.apiText()) to \(all.upperBound.apiText()), which is more "
+                "\(path): its records are from \(from.apiText()) to \(end.apiText()), which is more "
                     + "than \(Self.maxReplayDuration.prometheusText); choose the last part with --replay")
         }
-        return (past, from...all.upperBound)
+        return (past, from...end)
     }
 
     private func pastOfServer(
@@ -86,7 +88,7 @@ extension Tool {
         (query.limit, query.maxAlerts) = (2000, Self.alertsOfNotification)
         try await readHistory(query, from: client) { records in
             for record in records { past.add(record) }
-            let reached = now - (past.span?.lowerBound ?? now)
+            let reached = now - (past.start ?? now)
             progress.show("Reading the history", reached.inSeconds / (span + ReplayInputs.leadIn).inSeconds)
             return true
         }
@@ -97,19 +99,22 @@ extension Tool {
             return true
         }
         // Find how far back the history reaches. It may have old records even without old silences or
-        // reloads.
-        var oldest = past.span?.lowerBound ?? now
-        (query.kinds, query.limit, query.maxAlerts) = (["alert", "notification"], 1, 0)
-        try await readHistory(query, from: client) { records in
-            oldest = min(oldest, records.first?.time.moment ?? now)
-            return records.isEmpty
+        // reloads. As for `RecordedPast.start`, only the node's own records count.
+        var oldest = past.start ?? now
+        if oldest > now - span {
+            (query.kinds, query.maxAlerts) = (["alert", "notification"], 0)
+            try await readHistory(query, from: client) { records in
+                guard let own = records.first(where: { !$0.isByPeer }) else { return true }
+                oldest = min(oldest, own.time.moment)
+                return false
+            }
         }
         let alerts = try await ask { () async throws(ClientError) in try await client.alerts() }
         let silences = try await ask { () async throws(ClientError) in try await client.silences() }
         past.add(alerts: alerts, silences: silences)
         // End at the newest record if that is later than `now`, because the server's clock may be a little
         // ahead.
-        let end = min(max(now, past.span?.upperBound ?? now), now + ReplayInputs.leadIn)
+        let end = min(max(now, past.end ?? now), now + ReplayInputs.leadIn)
         return (past, min(max(now - span, oldest), end)...end)
     }
 }
