@@ -221,12 +221,15 @@ struct ComparedNotification: Sendable {
         return (0...steps).map { time - step * $0 }
     }
 
+    /// For example `email[0]`.
+    var integrationName: String { "\(key.integration)[\(key.index)]" }
+
     func difference(
         _ kind: ShadowDifference.Kind, _ cause: ShadowDifference.Cause, _ reason: String,
         alert: ShadowDifference.Alert?
     ) -> ShadowDifference {
         ShadowDifference(
-            kind, cause, at: time, receiver: key.receiver, integration: "\(key.integration)[\(key.index)]",
+            kind, cause, at: time, receiver: key.receiver, integration: integrationName,
             groupKey: key.groupKey, reason: reason, alert: alert)
     }
 }

@@ -14,9 +14,8 @@ internal import AMText
 /// | has an unexplained alert, and a partner that is not paired yet | other alerts |
 /// | has an unexplained alert, and no such partner | only ours, or only theirs |
 ///
-/// Only the shadow's notifications are counted as `same`, so several of the peers' notifications may pair
-/// with one. Gossip can lose an entry or a silence, so no difference is reported before a peer has sent its
-/// whole state.
+/// Several notifications of one side may be the same as one of the other, so `ShadowTally` counts the pairs.
+/// Gossip can lose an entry or a silence, so no difference is reported before a peer has sent its whole state.
 struct Comparison: Sendable {
     /// The result of judging one notification.
     struct Verdict: Sendable {
@@ -25,7 +24,7 @@ struct Comparison: Sendable {
             /// The notification has no partner, but does not count as a difference.
             case excused
             case different(ShadowDifference)
-            /// The notification is part of a pair, whose result is counted in the verdict of the other one.
+            /// The notification is part of a pair, whose difference is in the verdict of the other one.
             case partner
         }
 
@@ -88,9 +87,9 @@ struct Comparison: Sendable {
         where new.isInWindow(of: earlier[i]) && new.hasAlerts(of: earlier[i]) {
             if !earlier[i].isPaired, !new.isPaired || new.side == .shadow {
                 (earlier[i].isPaired, new.isPaired) = (true, true)
-                close(&earlier[i], isSame: true, &verdicts)
+                close(&earlier[i], as: new.hasFailed ? .partner : .same, &verdicts)
             }
-            if new.isPaired { close(&new, isSame: true, &verdicts) }
+            if new.isPaired { close(&new, as: earlier[i].hasFailed ? .partner : .same, &verdicts) }
             isDuplicate = new.side == .peers
         }
         if isDuplicate { close(&new, isSame: false, &verdicts) }
@@ -99,9 +98,7 @@ struct Comparison: Sendable {
     private static func close(
         _ notification: inout ComparedNotification, isSame: Bool, _ verdicts: inout [Verdict]
     ) {
-        close(
-            &notification, as: !isSame ? .excused : notification.side == .shadow ? .same : .partner, &verdicts
-        )
+        close(&notification, as: isSame ? .same : .excused, &verdicts)
     }
 
     private static func close(

@@ -36,9 +36,15 @@ struct DifferenceExplainer {
         let counts = "\(notification.firing.count) firing, \(notification.resolved.count) resolved"
         let reason = "\((notification.reason ?? .unknown).rawValue), \(counts)"
         guard let time = otherSideSentAt else {
-            let isRegrouped =
-                notification.otherSide == nil && known.wasSent(hash, to: notification.key.receiver)
-            return (isRegrouped ? .otherGroup : .notSent, reason)
+            let key = notification.key
+            let theirs = notification.otherSide == nil ? known.theirKeys(of: hash, to: key.receiver) : []
+            if theirs.isEmpty || theirs.contains(key) { return (.notSent, reason) }
+            guard theirs.contains(where: { $0.groupKey.sameBytes(as: key.groupKey) }) else {
+                return (.otherGroup, reason)
+            }
+            // The peers may lack the integration, or fail to deliver. Their log does not say which.
+            let name = notification.integrationName
+            return (.notSent, "\(reason); they notified \(key.receiver), but not by \(name)")
         }
         let text = "\(reason); they had sent these alerts at \(time)"
         return notification.endedSilently.contains(hash)
@@ -46,6 +52,10 @@ struct DifferenceExplainer {
     }
 
     private var whyNotSent: Finding {
+        if lacksIntegration {
+            let text = "\(notification.key.receiver) has no \(notification.integrationName) here"
+            return (.otherReceiver, text)
+        }
         let fires = notification.firing.contains(hash)
         if !notification.lasted(hash) {
             return (.slowerTimers, "it was over before group_wait or group_interval let us notify")
@@ -60,6 +70,16 @@ struct DifferenceExplainer {
         case .resolved where fires: return (.otherState, "the alert is resolved here")
         case .firing, .resolved:
             return (.notDue, otherSideSentAt.map { "we had sent these alerts at \($0)" } ?? nextFlush)
+        }
+    }
+
+    /// Whether the shadow's routes use the notification's receiver, but it lacks the integration.
+    private var lacksIntegration: Bool {
+        let key: LogKey = notification.key
+        return tables.routes.entries.contains { route in
+            route.recipients.contains {
+                $0.name.sameBytes(as: key.receiver) && $0.integration(key.integrationID) == nil
+            }
         }
     }
 

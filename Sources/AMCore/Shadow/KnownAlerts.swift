@@ -43,8 +43,8 @@ struct KnownAlerts: Sendable {
         /// How long the alert was resolved before its latest incident began.
         var pause: GoDuration?
         var startsAt = Timestamp.zero
-        /// The receivers that the peers have notified of it.
-        var theirReceivers: [String] = []
+        /// The groups and integrations in which the peers have notified of it.
+        var theirKeys: [LogKey] = []
     }
 
     private var byAlertHash: [UInt64: Known] = [:]
@@ -75,14 +75,15 @@ struct KnownAlerts: Sendable {
         byAlertHash[alert.hash] = one
     }
 
-    mutating func addReceiver(ofPeers entry: LogEntry) {
-        for hash in entry.firing where !wasSent(hash, to: entry.key.receiver) {
-            byAlertHash[hash]?.theirReceivers.append(entry.key.receiver)
+    mutating func addKey(ofPeers entry: LogEntry) {
+        for hash in entry.firing where byAlertHash[hash]?.theirKeys.contains(entry.key) == false {
+            byAlertHash[hash]?.theirKeys.append(entry.key)
         }
     }
 
-    func wasSent(_ hash: UInt64, to receiver: String) -> Bool {
-        byAlertHash[hash]?.theirReceivers.contains(receiver) == true
+    /// The groups and integrations in which the peers have notified a receiver of an alert.
+    func theirKeys(of hash: UInt64, to receiver: String) -> [LogKey] {
+        byAlertHash[hash]?.theirKeys.filter { $0.receiver.sameBytes(as: receiver) } ?? []
     }
 
     func hasFiredAgain(_ hash: UInt64, within time: GoDuration) -> Bool {

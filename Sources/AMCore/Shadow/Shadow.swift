@@ -22,6 +22,7 @@ struct Shadow: Sendable {
     private var result: ShadowResult
     private var isSaved: Bool
     private var comparison = Comparison()
+    private var tally = ShadowTally()
     private var known = KnownAlerts()
     /// The simulated notifications whose log entries are about to be written.
     private var rehearsed: [LogKey: SimulatedNotification] = [:]
@@ -157,7 +158,7 @@ struct Shadow: Sendable {
     /// Adds a new entry of the peers to the comparison and to their log.
     mutating func addPeersEntry(_ entry: LogEntry, _ tables: Tables, at now: Now) {
         defer { _ = peersLog.put(entry) }
-        known.addReceiver(ofPeers: entry)
+        known.addKey(ofPeers: entry)
         guard judges(entry.timestamp) || comparison.has(entry.key),
             var theirs = ComparedNotification(
                 entry, by: .peers, reason: entry.reason, after: peersLog[entry.key],
@@ -181,12 +182,8 @@ struct Shadow: Sendable {
     private mutating func record(_ verdicts: [Comparison.Verdict], _ tables: Tables) {
         for verdict in verdicts {
             let one = verdict.notification
-            var totals = one.side == .peers ? ShadowResult.Totals(theirs: 1) : ShadowResult.Totals(ours: 1)
-            switch verdict.outcome {
-            case .same: result.same += 1
-            case .excused: totals.excused = 1
-            case .partner: break
-            case .different(var difference):
+            tally.count(verdict, in: &result)
+            if case .different(var difference) = verdict.outcome {
                 // The notification is older than the last reload, but its cause was determined with the new
                 // routes. The old routes may have agreed with the peers, so do not blame the routing.
                 if let reloadedAt = restarts.reloadedAt, one.time < reloadedAt,
@@ -199,7 +196,6 @@ struct Shadow: Sendable {
                 }
                 result.add(difference)
             }
-            result.add(totals, to: one.key.receiver)
             isSaved = false
         }
     }

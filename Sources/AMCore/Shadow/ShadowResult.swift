@@ -60,9 +60,13 @@ package struct ShadowResult: Sendable, Equatable {
         receivers.sorted { $0.key.precedesByBytes($1.key) }
     }
 
+    /// The name under which a receiver is counted.
+    func row(of receiver: String) -> String {
+        receivers[receiver] != nil || receivers.count < Self.maxReceivers ? receiver : ""
+    }
+
     package mutating func add(_ more: Totals, to receiver: String) {
-        let hasRow = receivers[receiver] != nil || receivers.count < Self.maxReceivers
-        let name = hasRow ? receiver : ""
+        let name = row(of: receiver)
         let known = receivers[name] ?? Totals()
         receivers[name] = Totals(
             theirs: known.theirs + more.theirs, ours: known.ours + more.ours,

@@ -227,7 +227,12 @@ import Testing
         }
         scene.run(to: 290)
         #expect(scene.differences == [], "\(scene.cluster.sent)")
-        #expect(scene.same ?? 0 > 10)
+        let (same, totals) = try #require(scene.view.map { ($0.result.same, $0.result.receivers["team"]) })
+        #expect(same > 10)
+        // An expected difference, which stands apart, has one or two notifications.
+        let inDifferences = try #require(totals.map { $0.theirs + $0.ours - $0.excused - 2 * same })
+        let apart = scene.view?.result.apart.count ?? 0
+        #expect((apart...2 * apart).contains(inDifferences))
     }
 
     @Test func `the list has the latest differences of each kind, and the counts have all`() {

@@ -97,6 +97,55 @@ import Testing
         #expect(scene.causes == [cause])
     }
 
+    @Test(arguments: [20.0, 21.5, 22.9])
+    func `their duplicate is excused, whether our notification comes before or after it`(arrival: Double)
+        throws
+    {
+        var scene = ShadowScene()
+        scene.fire("A", at: members)
+        scene.run(to: arrival)
+        scene.fire("A", at: [shadow])
+        scene.run(to: 23)
+        var state = PeerState()
+        state.entries = [try #require(scene.cluster.nodes[0].disk.logEntries.values.first)]
+        state.entries[0].timestamp = scene.cluster.wall(23)
+        scene.cluster.turn(shadow, [.mesh(state, isJoin: false)])
+        scene.run(to: 70)
+        #expect(scene.differences == [] && scene.same == 1)
+        #expect(scene.view?.result.receivers == ["team": .init(theirs: 2, ours: 1, excused: 1)])
+    }
+
+    @Test(arguments: [(25, 45), (45, 25)])
+    func `repetitions that only one side sends are excused`(theirs: Int64, ours: Int64) throws {
+        var scene = ShadowScene(
+            ShadowScene.settings { $0.repeatInterval = .seconds(theirs) },
+            shadow: ShadowScene.settings { $0.repeatInterval = .seconds(ours) })
+        scene.fire("A")
+        scene.run(to: 150)
+        let totals = try #require(scene.view?.result.receivers["team"])
+        #expect([totals.theirs, totals.ours] == (theirs < ours ? [5, 3] : [3, 5]))
+        #expect(totals.excused == 2 && scene.same == 3 && scene.differences == [])
+    }
+
+    @Test(arguments: [true, false]) func `an integration that one side lacks is named`(weLackIt: Bool) {
+        let fewer = ShadowScene.settings()
+        var more = fewer
+        more.receivers[0].integrations.append(IntegrationRef(kind: "email", index: 0, sendResolved: true))
+        var scene = weLackIt ? ShadowScene(more, shadow: fewer) : ShadowScene(fewer, shadow: more)
+        scene.fire("A")
+        scene.run(to: 60)
+        let expected =
+            weLackIt
+            ? "only-theirs team/email[0]: team has no email[0] here"
+            : "only-ours team/email[0]: first notification, 1 firing, 0 resolved; "
+                + "they notified team, but not by email[0]"
+        #expect(scene.differences == [expected] && scene.same == 1)
+        // The alert is gone from the shadow by the time that the resolution is judged.
+        scene.resolve("A")
+        scene.run(to: 100)
+        #expect(scene.causes == [weLackIt ? .otherReceiver : .notSent])
+    }
+
     @Test func `routes are not blamed for a notification from before their reload`() {
         var scene = ShadowScene(shadow: ShadowScene.settings { $0.groupBy = .all })
         scene.fire("A")
