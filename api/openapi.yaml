@@ -2379,7 +2379,7 @@ components:
         name: {type: string}
         address: {type: string}
     MuteRecord:
-      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [action, fingerprint, labels, receiver]
       properties:
@@ -2406,7 +2406,7 @@ components:
             rule: {type: string, description: The name of the inhibition rule.}
         timeIntervals: {$ref: "#/components/schemas/Names"}
     TurnRecord:
-      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [receiver, member]
       properties:

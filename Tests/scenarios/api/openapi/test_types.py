@@ -58,3 +58,8 @@ def test_every_integer_that_may_exceed_32_bits_is_int64(schemas):
     }
     assert ".components.schemas.Count" in large
     assert [path for path, schema in large.items() if schema.get("format") != "int64"] == []
+
+
+def test_no_all_of_has_one_element(schemas):
+    """Generators take it for another name of that element, and drop the fields beside it."""
+    assert [path for path, schema in schemas.items() if len(schema.get("allOf", ())) == 1] == []
