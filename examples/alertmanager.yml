@@ -21,8 +21,9 @@ route:
     - matchers: ['alertname="Watchdog"']
       receiver: watchdog
       group_wait: 0s
-      group_interval: 1m
-      repeat_interval: 1m
+      # Notifies every two minutes: at the first multiple of group_interval that exceeds repeat_interval.
+      group_interval: 30s
+      repeat_interval: 90s
 
     # Critical alerts page the on-call engineer.
     - matchers: ['severity="critical"']

@@ -26,6 +26,9 @@ import Testing
         "/secret": "http://h/s3cret/{{ .Status | serviceEscape }}\n",
     ]
 
+    private static let compatFailure =
+        "\n\n! --strict failed: warnings or incompatibilities in 1 file(s): /dev/stdin\n= 2"
+
     private static func environment(_ input: String?) -> CheckConfigRun.Environment {
         let files = FileAccess(
             read: { (path) throws(FileAccess.Failure) in
@@ -137,6 +140,7 @@ import Testing
                 Timetable:
                  - notified 30s after the first alert, changes every 5m, repeated every 4h5m: route (line 1)
 
+                ! --strict failed: warnings in 1 file(s): doubtful.yml
                 = 2
                 """
         ),
@@ -209,7 +213,9 @@ import Testing
         (#"{{ template "ntfy.default.title" . }}"#, #"template "ntfy.default.title""#),
     ])
     func `a name that Alertmanager lacks is reported`(text: String, name: String) {
-        #expect(Self.compat(text).hasSuffix("Alertmanager cannot render this: it has no \(name)\n\n= 2"))
+        #expect(
+            Self.compat(text).hasSuffix(
+                "Alertmanager cannot render this: it has no \(name)" + Self.compatFailure))
     }
 
     @Test(arguments: [
@@ -270,7 +276,7 @@ import Testing
     func `a template in the file of a secret is searched, but not shown`(setting: String) {
         let file = "route: {receiver: a}\nreceivers: [{name: a, \(setting): /secret}]}]"
         let report = Self.run(["--strict", "--compat"], input: file)
-        #expect(report.hasSuffix("it has no function \"serviceEscape\"\n\n= 2"))
+        #expect(report.hasSuffix("it has no function \"serviceEscape\"" + Self.compatFailure))
         #expect(report.contains("/dev/stdin:2:") && !report.contains("s3cret"))
         #expect(Self.incompatibilities("--no-look-for-files", of: file) == ["= 0"])
     }

@@ -24,7 +24,7 @@ struct CheckConfigFlagTests {
         ("--strict --compat own.yml", "Alertmanager refuses", 2),
         ("--json bad.yml", #"{"failed":1,"#, 1), ("-o json good.yml", "Checking 'good.yml'", 0),
         ("--strict templates.yml", "[templates-match-no-file]", 2),
-        ("--strict --no-look-for-files templates.yml", "No findings.", 0),
+        ("--strict --no-look-for-files templates.yml", "note: no file matches", 0),
         ("--explain --data.retention=1h good.yml", "[repeat-above-retention]", 0),
         ("--strict --web.access-file=access.yml", "[nobody-may-send]", 2),
     ]
@@ -38,6 +38,13 @@ struct CheckConfigFlagTests {
         let unread: String =
             "amtool: warning: no configuration was checked; name /dev/stdin to check standard input\n"
         let warning: String = arguments.hasSuffix("access.yml") ? unread : ""
-        #expect(outcome.errors == (code == 1 ? "amtool: error: failed to validate 1 file(s)\n\n" : warning))
+        let what: String = arguments.contains("--compat") ? "warnings or incompatibilities" : "warnings"
+        let file: Substring =
+            arguments.split { " =".contains($0) }.last { $0.hasSuffix(".yml") } ?? "/dev/stdin"
+        let verdicts: [String] = [
+            "", "amtool: error: failed to validate 1 file(s)\n\n",
+            "amtool: error: --strict failed: \(what) in 1 file(s): \(file)\n",
+        ]
+        #expect(outcome.errors == warning + verdicts[Int(code)])
     }
 }

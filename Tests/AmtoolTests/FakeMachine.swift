@@ -106,7 +106,10 @@ final class FakeMachine: Sendable {
                 files[path].map { .success($0) }
                     ?? .failure(ToolError("open \(path): no such file or directory"))
             },
-            isDirectory: { path in path == "." ? true : files[path].map { _ in false } },
+            isDirectory: { path in
+                if files[path] != nil { return false }
+                return path == "." || files.keys.contains { $0.hasPrefix(path + "/") } ? true : nil
+            },
             writeFile: { [self] path, bytes in
                 if path.hasPrefix("/nowhere/") {
                     return .failure(ToolError("open \(path): no such file or directory"))

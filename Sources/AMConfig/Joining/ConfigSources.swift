@@ -73,7 +73,7 @@ package struct ConfigSources: Sendable {
     /// Lists a directory, without hidden entries. These belong to editors, or to Kubernetes, which keeps the
     /// versions of a mounted Secret in them.
     private static func paths(in directory: String, _ files: FileAccess) throws(ConfigError) -> [String] {
-        let literal = FilePath.clean(directory).map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
+        let literal = GlobPattern.literal(FilePath.clean(directory))
         let paths: [String]
         do throws(FileAccess.Failure) {
             paths = try files.glob(FilePath.join(literal, "*"))

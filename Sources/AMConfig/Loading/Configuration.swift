@@ -11,7 +11,7 @@ package struct Configuration<Integration: Sendable>: Sendable {
     /// The receivers that a route names or that get handover notices. Without duplicates, in file order.
     package let usedReceivers: [String]
     /// The globs of `templates`, resolved against the directory of the file.
-    package let templates: [String]
+    package internal(set) var templates: [String]
     /// The configuration printed as YAML, with defaults filled in and secrets redacted. It is computed on
     /// first use, because printing takes a third of the load time.
     package let printed: LazyValue<String>

@@ -34,17 +34,28 @@ extension ConfigReview {
     /// the user has no template files. If they match nothing, that is only a note.
     private static let patternsOfCharts = ["/etc/alertmanager/config/*.tmpl", "/etc/alertmanager/*.tmpl"]
 
-    /// Finds files that do not exist.
-    mutating func reviewFiles(_ files: FileAccess, globs: [String]) {
-        for (index, pattern) in globs.enumerated() where !pattern.isEmpty {
+    /// Finds the patterns that match no file. If files are not looked for, each is still a note, because the
+    /// report would otherwise vouch for templates that were not read.
+    mutating func reviewTemplatePatterns(_ patterns: [String], _ files: FileAccess) {
+        for (index, pattern) in patterns.enumerated() where !pattern.isEmpty {
             // An invalid pattern is reported with the templates.
             guard let paths = try? files.glob(pattern), paths.isEmpty else { continue }
+            let original: String = written.templatePattern(at: index)
+            let isExpected: Bool = !options.looksForFiles || Self.patternsOfCharts.contains(original)
+            let directory: String = FilePath.directory(of: String(original.prefix { !"*?[".contains($0) }))
             add(
-                Self.patternsOfCharts.contains(pattern) ? .note : .warning, "templates-match-no-file",
+                isExpected ? .note : .warning, "templates-match-no-file",
                 at: ConfigPath().key("templates").index(index),
-                "no file matches \(Quote.quote(pattern))",
-                suggestion: "Relative patterns start at the folder of the configuration file.")
+                "no file matches \(Quote.quote(pattern)), so its templates were not checked",
+                suggestion: original.hasPrefix("/")
+                    ? "If they are elsewhere on this machine, use --map-dir=\(directory)=DIR."
+                    : "Relative patterns start at the folder of the configuration file; --map-dir maps absolute ones."
+            )
         }
+    }
+
+    /// Finds files that do not exist.
+    mutating func reviewFiles(_ files: FileAccess) {
         for (path, file) in written.namedFiles {
             do throws(FileAccess.Failure) {
                 _ = try files.read(file)
@@ -74,6 +85,18 @@ extension WrittenConfiguration {
 extension Configuration {
     /// The files with secrets and certificates that the configuration names.
     package var namedFiles: [String] { written.namedFiles.map(\.file) }
+
+    /// The files of all `tls_config` sections, inherited ones included.
+    package var tlsFiles: Set<String> {
+        var files: Set<String> = []
+        written.section.print(written.document).eachField { entry, path in
+            guard path.steps.dropLast().last == .key("tls_config"), entry.key.hasSuffix("_file"),
+                case .text(let file) = entry.value
+            else { return }
+            files.insert(file)
+        }
+        return files
+    }
 
     /// `namedFiles`, each with the location of its setting.
     package var filesWithLocations: [(file: String, location: SourceLocation)] {

@@ -44,7 +44,8 @@ extension Configuration {
         review.reviewSilentReceivers()
         review.reviewEntries()
         review.reviewDeprecated()
-        if options.looksForFiles { review.reviewFiles(files, globs: templates) }
+        review.reviewTemplatePatterns(templates, files)
+        if options.looksForFiles { review.reviewFiles(files) }
         review.reviewProblems()
         return written.directoryProblems + located(review.findings)
     }

@@ -49,7 +49,7 @@ package struct ReviewFinding: Sendable, Hashable {
         location == nil ? located(at: locations.nearest(to: path)) : self
     }
 
-    func located(at location: SourceLocation?) -> ReviewFinding {
+    package func located(at location: SourceLocation?) -> ReviewFinding {
         var copy = self
         copy.location = location
         return copy

@@ -1,3 +1,4 @@
+internal import AMConfig
 package import AMText
 
 /// The flags that `amserver check-config` and `amtool check-config` share.
@@ -7,6 +8,8 @@ package struct CheckConfigOptions: Sendable {
     var showsIncompatibilities: Bool = false
     var writesJSON: Bool = false
     var looksForFiles: Bool = true
+    /// The values of `--map-dir`, which `config test` and `config diff` have too.
+    package var mappedDirectories: [String] = []
     var retention: GoDuration = .zero
     var accessFile: String = ""
     var externalURL: String = ""
@@ -31,6 +34,7 @@ package struct CheckConfigOptions: Sendable {
             .toggle(
                 "look-for-files", path.appending(path: \.looksForFiles), default: true,
                 help: "Report missing files that the configuration refers to."),
+            DirectoryMap.flag(path.appending(path: \.mappedDirectories)),
         ]
     }
 

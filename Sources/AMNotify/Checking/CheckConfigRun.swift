@@ -39,9 +39,11 @@ package struct CheckConfigRun {
     }
 
     package struct Failure: Error, Equatable {
-        /// The message for standard error, or empty if the report says it all.
+        /// The message for standard error.
         package let text: String
         package var exitCode: Int32 = 1
+        /// An empty line follows Alertmanager's errors, but not the verdict of `--strict`, which ends a CI log.
+        package var hasBlankLine: Bool { exitCode == 1 }
 
         package static let noInput: Failure = Failure(text: "Failed to read from standard input")
     }
@@ -86,7 +88,11 @@ package struct CheckConfigRun {
         if options.writesJSON { write(VisibleText.json(CheckedConfig.json(checked))) }
         let failed: Int = checked.count(where: \.isFailed)
         if failed > 0 { throw Failure(text: "failed to validate \(failed) file(s)") }
-        if options.isStrict, checked.contains(where: isDoubtful) { throw Failure(text: "", exitCode: 2) }
+        let doubtful: [String] = checked.filter(isDoubtful).map(\.path)
+        guard options.isStrict, !doubtful.isEmpty else { return }
+        let what: String = options.showsIncompatibilities ? "warnings or incompatibilities" : "warnings"
+        let files: String = VisibleText.shown(doubtful.joined(separator: ", "))
+        throw Failure(text: "--strict failed: \(what) in \(doubtful.count) file(s): \(files)", exitCode: 2)
     }
 
     private func check(_ paths: [String], warn: (String) -> Void) throws(Failure) -> [CheckedConfig] {
@@ -106,6 +112,12 @@ package struct CheckConfigRun {
             environment: DecodingEnvironment(dialect: dialect, zones: environment.zones),
             explains: explains, review: review)
         wanted.findsOwnNames = options.showsIncompatibilities
+        do throws(ConfigError) {
+            wanted.directories = try DirectoryMap(options.mappedDirectories)
+            try wanted.directories.requireDirectories(isDirectory: environment.isDirectory)
+        } catch {
+            throw Failure(text: error.text)
+        }
         let check = ConfigCheck(wanted, adding: additions, files: environment.files)
         var checked: [CheckedConfig] = paths.map { path in
             // A socket or another user's pipe cannot be opened by that name.

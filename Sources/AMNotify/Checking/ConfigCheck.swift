@@ -15,6 +15,8 @@ package struct ConfigCheck: Sendable {
         package var review: ReviewOptions
         /// Whether to look for names in templates that Alertmanager lacks.
         package var findsOwnNames = false
+        /// Where the files that a configuration names are on this machine.
+        package var directories: DirectoryMap = DirectoryMap()
 
         package init(
             environment: DecodingEnvironment, explains: Bool = false, review: ReviewOptions = ReviewOptions()
@@ -28,6 +30,8 @@ package struct ConfigCheck: Sendable {
     private let options: Options
     private let additions: ConfigAdditions
     private let files: FileAccess
+    /// Reads the files of `…_file` settings.
+    private var namedFiles: FileAccess { options.directories.reading(files) }
     private let loader: ConfigurationLoader<any Integration>
 
     package init(_ options: Options, adding additions: ConfigAdditions = ConfigAdditions(), files: FileAccess)
@@ -62,7 +66,7 @@ package struct ConfigCheck: Sendable {
         }
         let configuration: Configuration<any Integration>
         do throws(ConfigError) {
-            configuration = try loader.load(sources)
+            configuration = try loader.load(sources).mappingTemplates(options.directories)
         } catch {
             return refused(error, sources, path)
         }
@@ -86,18 +90,37 @@ package struct ConfigCheck: Sendable {
         var set: TemplateSet?
         // If a template file is not Unicode, record the error and continue, so that the other findings are
         // reported too.
-        var nonUnicodeErrors: [TextFailure] = []
+        var rejections: [ReviewFinding] = []
+        var lastPath: String?
         do throws(TextFailure) {
             let loading = TemplateLoading(zones: options.environment.zones)
-            set = try loading.load(configuration.templates, files: files) { path, reason in
-                nonUnicodeErrors.append(TemplateLoading.rejection(path, reason))
+            set = try loading.load(configuration.templates, files: files, lastPath: &lastPath) {
+                path, reason in
+                rejections.append(Self.rejection(TemplateLoading.rejection(path, reason), of: path))
             }
         } catch {
-            checked.templatesError = error.text
+            rejections = [Self.rejection(error, of: lastPath)]
         }
-        checked.templatesError = checked.templatesError ?? nonUnicodeErrors.first?.text
-        if options.explains { explain(&checked, configuration, set, nonUnicodeErrors.map(\.text)) }
+        checked.templatesError = rejections.first?.message
+        if options.explains { explain(&checked, configuration, set, rejections) }
         return checked
+    }
+
+    /// The finding about a template file that cannot be loaded, or about a pattern if `path` is nil.
+    private static func rejection(_ failure: TextFailure, of path: String?) -> ReviewFinding {
+        let location: SourceLocation? = path.map { path in
+            SourceLocation(ofTemplateError: failure.text, in: path)
+                ?? SourceLocation(file: path, line: 1, column: 1)
+        }
+        return ReviewFinding(.error, "template-broken", at: ConfigPath().key("templates"), failure.text)
+            .located(at: location)
+    }
+
+    /// The finding about a template, located in the template file where it fails. If several files have that
+    /// name, the finding stays at the setting.
+    private static func finding(_ fault: TemplateCheck.Fault, among paths: [String]) -> ReviewFinding {
+        let found = Set(paths.compactMap { SourceLocation(ofTemplateError: fault.message, in: $0) })
+        return fault.finding.located(at: found.count == 1 ? found.first : nil)
     }
 
     private func refused(_ error: ConfigError, _ sources: ConfigSources, _ path: String) -> CheckedConfig {
@@ -111,33 +134,35 @@ package struct ConfigCheck: Sendable {
 
     private func explain(
         _ checked: inout CheckedConfig, _ configuration: Configuration<any Integration>, _ set: TemplateSet?,
-        _ nonUnicodeErrors: [String]
+        _ rejections: [ReviewFinding]
     ) {
-        var findings = configuration.review(options.review, files: files)
+        var findings = configuration.review(options.review, files: namedFiles)
         if options.review.looksForFiles {
-            findings += AWSCredentialCheck(files: files, variable: additions.variable).findings(configuration)
+            findings += AWSCredentialCheck(files: namedFiles, variable: additions.variable).findings(
+                configuration)
         }
         let texts = templateTexts(configuration)
         if let set {
             let isComplete = options.review.looksForFiles || !texts.contains { $0 == nil }
             let check = TemplateCheck(set, isComplete: isComplete)
-            findings += check.faultsWithSamples(of: configuration).map(\.finding)
+            let paths: [String] = texts.compactMap { $0?.path }
+            findings += check.faultsWithSamples(of: configuration).map { Self.finding($0, among: paths) }
             findings += PayloadCheck(set: set).findings(configuration)
-            let resources = IntegrationResources(files: files, templates: set)
+            let resources = IntegrationResources(files: namedFiles, templates: set)
             findings += EscapingCheck(resources.cache).findings(configuration)
             findings += BlocksCheck(resources: resources, files: texts.compactMap { $0?.text }).findings(
                 configuration)
         }
-        let rejections = set == nil ? [checked.templatesError ?? ""] : nonUnicodeErrors
-        findings += rejections.map { rejection in
-            ReviewFinding(.error, "template-broken", at: ConfigPath().key("templates"), rejection)
-        }
+        findings += rejections
         for case (let path, let text)? in texts where TypographicQuotes.areInActions(text) {
+            let line: Int? = text.split(separator: "\n", omittingEmptySubsequences: false)
+                .firstIndex { TypographicQuotes.areInActions(String($0)) }
             findings.append(
                 ReviewFinding(
                     .warning, "typographic-quotes", at: ConfigPath().key("templates"),
                     "\(path) has typographic quotes between {{ and }}, which quote nothing",
-                    suggestion: "Write \" in their place."))
+                    suggestion: "Write \" in their place."
+                ).located(at: SourceLocation(file: path, line: (line ?? 0) + 1, column: 1)))
         }
         findings += GroupLabelCheck(files: texts.compactMap { $0?.text }).findings(configuration)
         checked.findings = configuration.located(findings)
@@ -154,7 +179,9 @@ package struct ConfigCheck: Sendable {
         _ configuration: Configuration<any Integration>
     ) -> [(text: String, location: SourceLocation)] {
         configuration.filesWithLocations.compactMap { file, location in
-            guard let bytes = try? files.read(file), bytes.contains(UInt8(ascii: "{")) else { return nil }
+            guard let bytes = try? namedFiles.read(file), bytes.contains(UInt8(ascii: "{")) else {
+                return nil
+            }
             return (GoUTF8.string(bytes), location)
         }
     }

@@ -24,9 +24,19 @@ package struct TemplateLoading: Sendable {
     package func load(
         _ patterns: [String], files: FileAccess, check: EncodingCheck = TemplateLoading.reject
     ) throws(TextFailure) -> TemplateSet {
+        var lastPath: String?
+        return try load(patterns, files: files, lastPath: &lastPath, check: check)
+    }
+
+    /// Like `load(_:files:check:)`. If a file causes the error, `lastPath` is its path.
+    func load(
+        _ patterns: [String], files: FileAccess, lastPath: inout String?, check: EncodingCheck
+    ) throws(TextFailure) -> TemplateSet {
         var set = builtIn
         for pattern in patterns {
+            lastPath = nil
             for path in try Self.paths(pattern, files) {
+                lastPath = path
                 let text = try Self.text(of: path, files, check)
                 do throws(TemplateError) {
                     try set.parse(text, name: Self.name(of: path))
@@ -49,7 +59,7 @@ package struct TemplateLoading: Sendable {
     }
 
     /// The last part of a path.
-    private static func name(of path: String) -> String {
+    static func name(of path: String) -> String {
         path.utf8.split(separator: UInt8(ascii: "/")).last.flatMap { String($0) } ?? path
     }
 

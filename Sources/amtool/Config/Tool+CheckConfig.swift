@@ -31,7 +31,19 @@ extension Tool {
                     on: options.arguments, log: log,
                     warn: { system.errors(Array("amtool: warning: \($0)\n".utf8)) }, write: system.out)
         } catch {
-            throw ToolError(error.text, hasBlankLine: error != .noInput, code: error.exitCode)
+            let hasBlankLine: Bool = error != .noInput && error.hasBlankLine
+            throw ToolError(error.text, hasBlankLine: hasBlankLine, code: error.exitCode)
+        }
+    }
+
+    /// The values of `--map-dir`. Each local directory must exist below one of the origins.
+    func directoryMap(startingAt origins: [String] = ["."]) throws(ToolError) -> DirectoryMap {
+        do throws(ConfigError) {
+            let map: DirectoryMap = try DirectoryMap(options.check.mappedDirectories)
+            try map.requireDirectories(startingAt: origins, isDirectory: system.isDirectory)
+            return map
+        } catch {
+            throw ToolError(error.text, code: 2)
         }
     }
 

@@ -40,6 +40,7 @@ extension ToolCommand {
                         Exit with 1 only if a replayed alert would notify nobody any more, and with 2 if records \
                         are missing.
                         """),
+                DirectoryMap.flag(\.check.mappedDirectories, origin: "each configuration's directory"),
             ] + additionFlags,
             arguments: [
                 .one("old", \.argument, isRequired: true, help: "The current configuration."),
@@ -54,7 +55,10 @@ extension Tool {
     func diffConfigs() async throws(ToolError) {
         var before = additions
         before.directory = options.oldConfigDirectory ?? before.directory
-        let (old, new) = (try side(options.argument, before), try side(options.secondArgument, additions))
+        let map: DirectoryMap = try directoryMap(
+            startingAt: [options.argument, options.secondArgument].map(FilePath.directory))
+        let old: ComparedConfiguration = try side(options.argument, before, map)
+        let new: ComparedConfiguration = try side(options.secondArgument, additions, map)
         let labels: [LabelSet]
         let origin: ConfigDifference.Origin
         if !options.alertsFile.isEmpty {
@@ -82,12 +86,14 @@ extension Tool {
         if !difference.isSame { throw ToolError("", hasBlankLine: false, code: 1) }
     }
 
-    private func side(_ path: String, _ additions: ConfigAdditions) throws(ToolError) -> ComparedConfiguration
-    {
+    private func side(
+        _ path: String, _ additions: ConfigAdditions, _ map: DirectoryMap
+    ) throws(ToolError) -> ComparedConfiguration {
         let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: decoding)
         let configuration: Configuration<any Integration>
         do throws(ConfigError) {
             configuration = try loader.load(path: path, adding: additions, files: system.files)
+                .mappingTemplates(map.starting(at: FilePath.directory(of: path)))
         } catch {
             let lines = error.locatedLines(in: path).joined(separator: "\n")
             throw ToolError(lines, hasBlankLine: false, code: 2)

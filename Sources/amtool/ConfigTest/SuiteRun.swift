@@ -13,6 +13,7 @@ struct SuiteRun: Sendable {
         /// Selects tests by name. If nil, all tests run.
         var filter: Regexp?
         var additions = ConfigAdditions()
+        var directories: DirectoryMap = DirectoryMap()
     }
 
     let path: String
@@ -28,7 +29,7 @@ struct SuiteRun: Sendable {
         var report = SuiteReport(path: path)
         do throws(SuiteErrors) {
             let suite = try suite(bytes)
-            let configuration = try configuration(suite)
+            let configuration = try configuration(suite).mappingTemplates(resources.directories)
             let problems = SuiteBinding(suite, configuration.settings).problems
             guard problems.isEmpty else { throw SuiteErrors(texts: problems.map(text)) }
             let setup = try setup(suite, configuration)
@@ -99,13 +100,16 @@ struct SuiteRun: Sendable {
         }
     }
 
-    /// Creates the integrations. Files with secrets may be missing, as on a machine for tests.
+    /// Creates the integrations. Files with secrets may be missing, as on a machine for tests. TLS files
+    /// are not read, because a simulation makes no connection.
     private func setup(
         _ suite: TestSuite, _ configuration: Configuration<any Integration>
     ) throws(SuiteErrors) -> Simulation.Setup {
-        let files = resources.files
+        let files = resources.directories.reading(resources.files)
+        let tlsFiles: Set<String> = configuration.tlsFiles
         let lenient = FileAccess(
             read: { (path) throws(FileAccess.Failure) in
+                if tlsFiles.contains(path) { return Array(Self.tlsPlaceholder.utf8) }
                 do throws(FileAccess.Failure) {
                     return try files.read(path)
                 } catch {
@@ -115,7 +119,7 @@ struct SuiteRun: Sendable {
         let templates: TemplateSet
         do throws(TextFailure) {
             templates = try TemplateLoading(zones: resources.environment.zones).load(
-                configuration.templates, files: files)
+                configuration.templates, files: resources.files)
         } catch {
             throw SuiteErrors(texts: ["\(path): failed to parse templates: \(error.text)"])
         }
@@ -144,4 +148,6 @@ struct SuiteRun: Sendable {
 
     /// The contents of missing files. Valid both as a URL and as a token.
     private static let placeholder = "http://made-up.invalid/"
+    /// The contents of TLS files. Creating an integration only checks that a CA file has this line.
+    private static let tlsPlaceholder: String = "-----BEGIN CERTIFICATE-----"
 }

@@ -17,6 +17,7 @@ extension ToolCommand {
                 ).placeholder("REGEX"),
                 .string("junit", \.junitFile, help: "Write the results to this file, as JUnit XML.")
                     .placeholder("<filename>"),
+                DirectoryMap.flag(\.check.mappedDirectories),
             ] + additionFlags,
             arguments: [.all("suites", \.arguments, isRequired: true, help: "The suites.")],
             action: Tool.testConfigs)
@@ -38,7 +39,7 @@ extension Tool {
         }
         let resources = SuiteRun.Resources(
             files: system.files, environment: decoding, steady: system.steady, filter: filter,
-            additions: additions)
+            additions: additions, directories: try directoryMap())
         var reports: [SuiteReport] = []
         for path in options.arguments {
             let bytes: [UInt8]

@@ -113,7 +113,7 @@ struct TemplateCheckTests {
     @Test func `templates in files that are not searched are unknown, not undefined`() {
         #expect(
             Self.codesWithoutFiles(looksForFiles: true) == ["template-undefined", "templates-match-no-file"])
-        #expect(Self.codesWithoutFiles(looksForFiles: false) == [])
+        #expect(Self.codesWithoutFiles(looksForFiles: false) == ["templates-match-no-file"])
     }
 
     @Test func `a group by all labels has every label`() {
