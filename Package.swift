@@ -111,7 +111,7 @@ let networkModules: [Target] = [
             "AMHTTPClient", "AMSystem", "AMText", "AMBytes", "CCrash", "CMemory",
         ],
         swiftSettings: strict),
-    module("AMClient", ["AMHTTPClient", "AMText", "AMBytes"]),
+    module("AMClient", ["AMHTTPClient", "AMSystem", "AMText", "AMBytes"]),
     .executableTarget(
         name: "amtool",
         dependencies: [

@@ -50,6 +50,9 @@ public struct AlertQuery: Sendable, Hashable {
 
     /// Selects all alerts.
     public init() {}
+
+    /// Selects the alerts that all of these matchers match.
+    public init(matching matchers: [APIMatcher]) { filters = matchers.map(\.filter) }
 }
 
 /// An alert to be posted.
@@ -58,7 +61,7 @@ public struct PostableAlert: Sendable, Hashable {
     public var labels: APILabels
     /// The annotations, which describe it.
     public var annotations: APILabels
-    /// When the alert started. If nil, the server sets the time.
+    /// When the alert started. If nil, the server uses `endsAt`, even if that is in the future, or else now.
     public var startsAt: APITime?
     /// When the alert ends. If nil, the server sets the time.
     public var endsAt: APITime?
@@ -75,6 +78,17 @@ public struct PostableAlert: Sendable, Hashable {
         self.startsAt = startsAt
         self.endsAt = endsAt
         self.generatorURL = generatorURL
+    }
+
+    /// An alert that starts now, and ends after `duration` unless it is posted again. Posting it again before
+    /// then keeps its first start. A duration of zero resolves it.
+    public init(
+        labels: APILabels, annotations: APILabels = [:], lasting duration: Duration, generatorURL: String = ""
+    ) {
+        let now: APITime = .now
+        self.init(
+            labels: labels, annotations: annotations, startsAt: now, endsAt: now + duration,
+            generatorURL: generatorURL)
     }
 }
 

@@ -34,7 +34,8 @@ extension Operation {
         method: "GET", path: "/api/amserver/v1/heartbeats", name: "listHeartbeats", documented: [],
         isOwn: true)
     fileprivate static let beat = Operation(
-        method: "POST", path: heartbeats.path + "/{name}", name: "postBeat", documented: [404], isOwn: true)
+        method: "POST", path: heartbeats.path + "/{name}", name: "postBeat", documented: [404], isOwn: true,
+        acceptsGET: true)
 }
 
 extension AlertmanagerClient {

@@ -32,13 +32,26 @@ public struct APILabels: Sendable, Hashable, ExpressibleByDictionaryLiteral {
         }
     }
 
+    public init(_ dictionary: [String: String]) { self.init(dictionary.map { ($0.key, $0.value) }) }
+
     public var isEmpty: Bool { pairs.isEmpty }
 
-    /// The value for a name, or nil if there is none.
+    /// The value for a name, or nil if there is none. Assigning nil removes the name.
     public subscript(_ name: String) -> String? {
-        pairs.first { $0.name.utf8.elementsEqual(name.utf8) }?.value
+        get { pairs.first { $0.name.utf8.elementsEqual(name.utf8) }?.value }
+        set {
+            pairs.removeAll { $0.name.utf8.elementsEqual(name.utf8) }
+            guard let newValue else { return }
+            let next: Int? = pairs.firstIndex { name.utf8.lexicographicallyPrecedes($0.name.utf8) }
+            pairs.insert(Pair(name: name, value: newValue), at: next ?? pairs.count)
+        }
     }
 
     /// The pairs as members of a JSON object.
     var members: [(name: String, value: String)] { pairs.map { ($0.name, $0.value) } }
+}
+
+extension APILabels: Sequence {
+    /// Iterates in the order of `pairs`: `for (name, value) in labels`.
+    public func makeIterator() -> IndexingIterator<[(name: String, value: String)]> { members.makeIterator() }
 }

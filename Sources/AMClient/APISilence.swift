@@ -1,6 +1,6 @@
 package import AMText
 
-/// A matcher of a silence.
+/// A matcher of a silence or a query.
 public struct APIMatcher: Sendable, Hashable {
     /// The name of the label.
     public var name: String
@@ -47,6 +47,9 @@ public struct SilenceQuery: Sendable, Hashable {
     /// Selects silences in every state.
     public init(filters: [String] = []) { self.filters = filters }
 
+    /// Selects the silences that have all of these matchers, in every state.
+    public init(matching matchers: [APIMatcher]) { filters = matchers.map(\.filter) }
+
     var parameters: [(String, String)] {
         var all: [(String, String)] = []
         if !showsActive { all.append(("active", "false")) }
@@ -83,6 +86,17 @@ public struct PostableSilence: Sendable, Hashable {
         self.createdBy = createdBy
         self.comment = comment
         self.annotations = annotations
+    }
+
+    /// A new silence that starts now.
+    public init(
+        matchers: [APIMatcher], lasting duration: Duration, createdBy: String, comment: String,
+        annotations: APILabels = [:]
+    ) {
+        let now: APITime = .now
+        self.init(
+            matchers: matchers, startsAt: now, endsAt: now + duration, createdBy: createdBy, comment: comment,
+            annotations: annotations)
     }
 }
 

@@ -1,3 +1,4 @@
+import AMSystem
 package import AMText
 
 /// A time in the API: an instant and a UTC offset.
@@ -39,4 +40,22 @@ public struct APITime: Sendable, Hashable, CustomStringConvertible {
     }
 
     package var moment: Timestamp { Timestamp(seconds: seconds, nanoseconds: nanoseconds) }
+}
+
+extension APITime: Comparable {
+    /// The current time, in UTC.
+    public static var now: APITime { APITime(SystemClock.wall()) }
+
+    /// Compares the instants. Unlike `==`, it ignores the offsets.
+    public static func < (a: APITime, b: APITime) -> Bool { a.moment < b.moment }
+
+    /// Adds a duration, which is limited to about 292 years, and keeps the offset.
+    public static func + (time: APITime, duration: Duration) -> APITime {
+        let nanoseconds: Int64 = Int64(clamping: duration.attoseconds / 1_000_000_000)
+        var sum: APITime = APITime(time.moment + GoDuration(nanoseconds: nanoseconds))
+        sum.offsetSeconds = time.offsetSeconds
+        return sum
+    }
+
+    public static func - (time: APITime, duration: Duration) -> APITime { time + (.zero - duration) }
 }

@@ -1,50 +1,69 @@
 package import AMBytes
 import AMHTTPClient
+import AMSystem
 import AMText
 
 /// A client of an Alertmanager's API, version 2.
 ///
 /// ```swift
 /// let client = try AlertmanagerClient("http://localhost:9093")
-/// var query = AlertQuery()
-/// query.filters = ["severity=\"critical\""]
-/// for alert in try await client.alerts(query) {
-///     names.append(alert.labels["alertname"] ?? "")
+/// try await client.post([PostableAlert(labels: ["alertname": "DiskFull"], lasting: .seconds(240))])
+/// let matchers = [APIMatcher(name: "alertname", value: "DiskFull")]
+/// let silence = PostableSilence(
+///     matchers: matchers, lasting: .seconds(3600), createdBy: "on-call", comment: "cleaning up")
+/// let muted = try await client.withSilence(silence) {
+///     try await client.alerts(AlertQuery(matching: matchers))
 /// }
-/// let now = APITime(seconds: 1_790_000_000)
-/// let id = try await client.post(
-///     PostableSilence(
-///         matchers: [APIMatcher(name: "alertname", value: "DiskFull")], startsAt: now,
-///         endsAt: APITime(seconds: now.seconds + 3600), createdBy: "on-call", comment: "cleaning up"))
-/// try await client.expire(id)
 /// ```
 public struct AlertmanagerClient: Sendable {
     /// Sends one request to the server.
     package typealias Carry =
         @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
 
+    /// Like `Carry`, with the errors that callers see.
+    typealias Perform = @Sendable (OutgoingRequest) async throws(ClientError) -> IncomingResponse
+
     /// The maximum size of a response body, in bytes.
     private static let bodyLimit = 1 << 30
 
     private let base: String
-    private let root: String
+    /// The URL of the server, without credentials.
+    let root: String
     private let options: HTTPClientOptions
-    private let timeout: @Sendable () -> Int
-    private let carry: Carry
+    private var timeout: @Sendable () -> Int
+    private let perform: Perform
 
     /// Creates a client for the server at a URL. The URL's path is the prefix of the server's routes. A user
     /// and password in the URL are sent as basic authentication.
-    /// - Throws: `ClientError` if the URL is invalid, or if both the URL and the options have credentials.
+    /// - Throws: `ClientError` if the URL or the options are invalid, if both have credentials, or if the system
+    ///   denies the client its thread or its file descriptors.
     public init(_ url: String, options: ClientOptions = ClientOptions()) throws(ClientError) {
-        let http = HTTPClient(environment: options.environment)
-        let timeout = options.timeoutMilliseconds
-        try self.init(url, options: options, timeout: { timeout }) { request in
-            do throws(TransportFailure) {
-                return .success(try await http.send(request))
-            } catch {
-                return .failure(error)
-            }
+        let http: HTTPClient
+        do throws(ResourceFailure) {
+            http = try HTTPClient.start(environment: options.environment)
+        } catch {
+            throw ClientError(.setup, error.text)
         }
+        try self.init(
+            url, options: options,
+            inHost: { (request) async throws(ClientError) in
+                do throws(TransportFailure) {
+                    return try await http.send(request)
+                } catch {
+                    throw ClientError(error)
+                }
+            })
+    }
+
+    /// Creates a client in another program's process, which must not exit if a thread cannot be started later.
+    init(_ url: String, options: ClientOptions, inHost perform: @escaping Perform) throws(ClientError) {
+        do throws(ResourceFailure) {
+            try SpareThreads.startForLibrary()
+        } catch {
+            throw ClientError(.setup, error.text)
+        }
+        let timeout: Int = options.limitedTimeout
+        try self.init(url, options, timeout: { timeout }, perform: perform)
     }
 
     /// Creates a client that sends its requests with `carry`. `timeout` is called for each request and
@@ -52,8 +71,17 @@ public struct AlertmanagerClient: Sendable {
     package init(
         _ url: String, options: ClientOptions, timeout: @escaping @Sendable () -> Int, carry: @escaping Carry
     ) throws(ClientError) {
+        try self.init(url, options, timeout: timeout) { (request) async throws(ClientError) in
+            try await carry(request).mapError(ClientError.init).get()
+        }
+    }
+
+    private init(
+        _ url: String, _ options: ClientOptions, timeout: @escaping @Sendable () -> Int,
+        perform: @escaping Perform
+    ) throws(ClientError) {
         let address = try APIAddress(url)
-        var resolved = options.resolved
+        var resolved = try options.resolved()
         if let user = address.user {
             if options.http != nil || !options.bearerToken.isEmpty {
                 throw ClientError(
@@ -66,7 +94,22 @@ public struct AlertmanagerClient: Sendable {
         root = address.root
         self.options = resolved
         self.timeout = timeout
-        self.carry = carry
+        self.perform = perform
+    }
+
+    /// Makes a request that cancelling the task does not end. If the client has no timeout, it gets the default.
+    func withoutCancellation<Value: Sendable>(
+        _ request: @escaping @Sendable (AlertmanagerClient) async throws(ClientError) -> Value
+    ) async throws(ClientError) -> Value {
+        var client: AlertmanagerClient = self
+        if timeout() == 0 { client.timeout = { ClientOptions().timeoutMilliseconds } }
+        return try await Tasks.withoutCancellation { [client] () async -> Result<Value, ClientError> in
+            do throws(ClientError) {
+                return .success(try await request(client))
+            } catch {
+                return .failure(error)
+            }
+        }.get()
     }
 
     /// Sends the request of an operation and returns the body of the response.
@@ -77,7 +120,7 @@ public struct AlertmanagerClient: Sendable {
         try await exchange(operation, path: path, parameters: parameters, body: body).body
     }
 
-    /// Sends the request of an operation and returns the response. Throws unless the status is 2xx.
+    /// Sends the request of an operation and returns the response. Throws unless it is a success.
     func exchange(
         _ operation: Operation, path: String? = nil, parameters: [(String, String)] = [],
         body: [UInt8]? = nil
@@ -92,16 +135,8 @@ public struct AlertmanagerClient: Sendable {
         let request = OutgoingRequest(
             method: operation.method, url: url, headers: headers, body: body ?? [], options: options,
             timeoutMilliseconds: left, keptBodyLimit: Self.bodyLimit)
-        let incoming: IncomingResponse
-        switch await carry(request) {
-        case .success(let response): incoming = response
-        case .failure(let failure):
-            throw ClientError(failure.kind == .timeout ? .timeout : .unreachable, failure.text)
-        }
-        guard (200...299).contains(incoming.status) else {
-            throw operation.responseError(status: incoming.status, body: incoming.body)
-        }
-        if let failure = incoming.bodyFailure { throw ClientError(.unreachable, failure.text) }
+        let incoming: IncomingResponse = try await perform(request)
+        try operation.check(incoming, from: base)
         return incoming
     }
 
@@ -117,11 +152,7 @@ public struct AlertmanagerClient: Sendable {
         do throws(JSONError) {
             return try JSONValue(parsing: bytes)
         } catch {
-            let isPage = bytes.first { $0 > 0x20 } == UInt8(ascii: "<")
-            let text =
-                isPage
-                ? "the server at \(base) returned text/html, not JSON: is this an Alertmanager?"
-                : "the server at \(base) returned invalid JSON (\(error.text)): is this an Alertmanager?"
+            let text = "the server at \(base) returned invalid JSON (\(error.text)): is this an Alertmanager?"
             throw ClientError(.notUnderstood, text)
         }
     }

@@ -10,7 +10,12 @@ public struct ClientOptions: Sendable {
     public var authorityFile = ""
     /// Whether to skip the verification of the server's certificate.
     public var trustsAnyCertificate = false
-    /// The environment variables, for HTTP_PROXY, HTTPS_PROXY and NO_PROXY.
+    /// A PEM file with a client certificate. It needs `keyFile`. May be empty.
+    public var certificateFile: String = ""
+    /// A PEM file with the key of `certificateFile`. Both are read again for each request.
+    public var keyFile: String = ""
+    /// The environment variables, for HTTP_PROXY, HTTPS_PROXY, NO_PROXY, SSL_CERT_FILE and SSL_CERT_DIR. Those
+    /// of the process are not read.
     public var environment: [String: String] = [:]
 
     /// All options of `http_config`. They replace those above.
@@ -18,15 +23,25 @@ public struct ClientOptions: Sendable {
 
     public init() {}
 
+    /// The timeout, limited to 24 days so that a deadline cannot overflow.
+    var limitedTimeout: Int { min(max(timeoutMilliseconds, 0), Int(Int32.max)) }
+
     /// The options for the HTTP client.
-    var resolved: HTTPClientOptions {
+    func resolved() throws(ClientError) -> HTTPClientOptions {
         if let http { return http }
+        guard certificateFile.isEmpty == keyFile.isEmpty else {
+            throw ClientError(.setup, "a client certificate needs both certificateFile and keyFile")
+        }
         var options = HTTPClientOptions()
         options.proxy = .environment
         if !bearerToken.isEmpty {
             options.authorization = .credentials(type: "Bearer", .inline(bearerToken))
         }
         if !authorityFile.isEmpty { options.tls.ca = .file(authorityFile) }
+        if !certificateFile.isEmpty {
+            options.tls.certificate = .file(certificateFile)
+            options.tls.key = .file(keyFile)
+        }
         options.tls.insecureSkipVerify = trustsAnyCertificate
         return options
     }

@@ -1,3 +1,4 @@
+import AMBytes
 import AMText
 
 /// One endpoint of the API, with the names and statuses that its error messages are built from.
@@ -14,6 +15,8 @@ struct Operation {
     /// Whether only AMServer has the operation. Its path is then relative to the server's root.
     var isOwn = false
     var headers: [(name: String, value: String)] = []
+    /// Whether a GET has the same effect, which the server confirms with status 204.
+    var acceptsGET: Bool = false
 
     static let status = Operation(method: "GET", path: "/status", name: "getStatus", documented: [])
     static let receivers = Operation(
@@ -44,17 +47,44 @@ struct Operation {
     static let explain = Operation(
         method: "GET", path: "/api/amserver/v1/explain", name: "explain", documented: [400], isOwn: true)
 
+    /// Throws unless the response shows that the server has carried out the operation.
+    /// - Parameter base: The URL of the API, for error messages.
+    func check(_ response: IncomingResponse, from base: String) throws(ClientError) {
+        let isSuccess: Bool = (200...299).contains(response.status)
+        // After a 301, 302 or 303, the response is that of a GET, which lists alerts or shows a sign-in page.
+        if let url = response.urlOfGET, !acceptsGET || isSuccess && response.status != 204 {
+            let message: String =
+                "a redirect to \(url) turned the \(method) into a GET: use the server's new URL, or sign in"
+            throw ClientError(.setup, message, description: "[\(method) \(path)] \(name): \(message)")
+        }
+        guard isSuccess else { throw responseError(status: response.status, body: response.body) }
+        if let failure = response.bodyFailure { throw ClientError(failure) }
+        if Self.isHTML(response.body) {
+            throw ClientError(
+                .notUnderstood, "the server at \(base) returned text/html, not JSON: is this an Alertmanager?"
+            )
+        }
+    }
+
+    private static func isHTML(_ body: [UInt8]) -> Bool { body.first { $0 > 0x20 } == UInt8(ascii: "<") }
+
+    /// The start of the first line of a proxy's response, or nil if it is empty or a web page.
+    private static func excerpt(of body: [UInt8]) -> String? {
+        let line: ArraySlice<UInt8> = body.drop { $0 <= 0x20 }.prefix(200).prefix { $0 >= 0x20 }
+        return line.isEmpty || isHTML(body) ? nil : String(decoding: line, as: UTF8.self)
+    }
+
     /// Converts an error response into an error in the format of Alertmanager's client.
-    func responseError(status: Int, body: [UInt8]) -> ClientError {
-        // A body that is not a JSON string is used as it is.
-        let reason = (try? JSONValue(parsing: body))?.string
+    private func responseError(status: Int, body: [UInt8]) -> ClientError {
+        // The server sends a JSON string or an object with a message. Any other body is used as it is.
+        let json: JSONValue? = try? JSONValue(parsing: body)
+        let reason: String? = json?.string ?? json?["message"]?.string
         let message = reason ?? GoUTF8.string(body)
         guard documented.contains(status) else {
-            // For 401 and 403 the message is shown, because AMServer names the missing right in it.
-            let shown = [401, 403].contains(status) ? reason : nil
+            let shown: String = reason ?? Self.excerpt(of: body) ?? "{}"
             return ClientError(
                 .refused(status: status), message,
-                description: "[\(method) \(path)] \(name) (status \(status)): \(shown ?? "{}")")
+                description: "[\(method) \(path)] \(name) (status \(status)): \(shown)")
         }
         let suffix =
             switch status {

@@ -1,5 +1,5 @@
 package import AMBytes
-import AMSystem
+package import AMSystem
 import AMText
 import CCurl
 import Glibc
@@ -22,7 +22,7 @@ package final class HTTPClient: Sendable {
     package let files: SecretFiles
     /// Looks up the hosts of requests. Other components may share it.
     package let names: NameResolver
-    private let queue = TransferQueue()
+    private let queue: TransferQueue
     private let thread: SystemThread
     private let isStopped = Atomic(false)
     private let tokens: TokenCache
@@ -40,23 +40,60 @@ package final class HTTPClient: Sendable {
         self.init(limits: limits, environment: environment, names: names, clock: { SystemClock.steady() })
     }
 
-    init(limits: ClientLimits, environment: [String: String], names: NameResolver, clock: @escaping Clock) {
+    convenience init(
+        limits: ClientLimits, environment: [String: String], names: NameResolver, clock: @escaping Clock
+    ) {
+        do throws(ResourceFailure) {
+            try self.init(limits: limits, environment: environment, names: names, clock: clock, started: nil)
+        } catch {
+            error.exit()
+        }
+    }
+
+    /// Creates a client for a library, and waits until its thread runs. Where the initializer would exit the
+    /// process, this throws.
+    package static func start(environment: [String: String]) throws(ResourceFailure) -> HTTPClient {
+        // If no file descriptor is free, fail before libcurl is loaded, because loading is tried only once.
+        _ = try TransferQueue()
+        _ = libraryFailure
+        let started: Promise<ResourceFailure?> = Promise()
+        let client: HTTPClient = try HTTPClient(
+            limits: ClientLimits(), environment: environment, names: NameResolver(),
+            clock: { SystemClock.steady() }, started: started)
+        if let failure = waitForResult({ started.observe($0) }) { throw failure }
+        return client
+    }
+
+    /// - Parameter started: Gets the outcome of the thread's startup. Without it, a failure exits the process.
+    private init(
+        limits: ClientLimits, environment: [String: String], names: NameResolver, clock: @escaping Clock,
+        started: Promise<ResourceFailure?>?
+    ) throws(ResourceFailure) {
         self.names = names
         self.clock = clock
+        queue = try TransferQueue()
         files = SecretFiles()
         tokens = TokenCache(files: files)
-        thread = SystemThread { [queue, dials, files] in
+        let run: @Sendable () -> Void = { [queue, dials, files] in
             am_thread_name("http-client")
             // A connection that breaks during a TLS write raises SIGPIPE.
             SystemThread.blockSignals()
-            guard HTTPClient.libraryFailure == nil else { return }
-            curl_global_init(Int(CURL_GLOBAL_ALL))
-            let loop = TransferLoop(
-                inbox: queue, limits: limits, environment: environment, dials: dials, files: files,
-                names: names, clock: clock)
-            guard let loop else { SystemError.exit("cannot start libcurl", errno) }
-            loop.run()
+            var loop: TransferLoop?
+            do throws(ResourceFailure) {
+                if HTTPClient.libraryFailure == nil {
+                    curl_global_init(Int(CURL_GLOBAL_ALL))
+                    loop = try TransferLoop(
+                        inbox: queue, limits: limits, environment: environment, dials: dials, files: files,
+                        names: names, clock: clock)
+                }
+            } catch {
+                guard let started else { error.exit() }
+                return started.fulfil(error)
+            }
+            started?.fulfil(nil)
+            loop?.run()
         }
+        thread = started == nil ? SystemThread(run) : try SystemThread(immediately: run)
     }
 
     deinit {

@@ -33,6 +33,21 @@ package enum SpareThreads {
         state.withLock { $0.report = Report(send: report) }
     }
 
+    /// Like `start`, for a library, which must not exit its host process. The first successful call starts one
+    /// spare thread, which takes only brief work.
+    package static func startForLibrary() throws(ResourceFailure) {
+        let code: Int32 = state.withLock { state in
+            guard state.report == nil else { return 0 }
+            let code: Int32 = ThreadWork(name: #fileID, isBrief: false) { serve() }.start()
+            if code == 0 {
+                state.report = Report { _, _ in }
+                state.lasting = maxLongRunning
+            }
+            return code
+        }
+        if code != 0 { throw ResourceFailure("cannot start a thread", code) }
+    }
+
     /// Queues work whose thread could not be started. `error` is the error number from `pthread_create`.
     static func take(_ work: ThreadWork, after error: Int32) {
         let now = SystemClock.steady()

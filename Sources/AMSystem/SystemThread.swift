@@ -16,6 +16,15 @@ package struct SystemThread: Sendable {
         if code != 0 { SpareThreads.take(work, after: code) }
     }
 
+    /// Starts a thread at once or throws, instead of leaving the closure to `SpareThreads`.
+    package init(name: String = #fileID, immediately body: sending @escaping () -> Void)
+        throws(ResourceFailure)
+    {
+        work = ThreadWork(name: name, isBrief: false, body)
+        let code: Int32 = work.start()
+        if code != 0 { throw ResourceFailure("cannot start a thread", code) }
+    }
+
     /// Starts a thread that is never joined.
     package static func detached(
         name: String = #fileID, isBrief: Bool = false, _ body: sending @escaping () -> Void

@@ -37,6 +37,13 @@ package enum Tasks {
         waitForResult { report in start { report(await body()) } }
     }
 
+    /// Runs `body` to its end, even if the calling task is cancelled. It keeps the caller's task-local values.
+    package static func withoutCancellation<Value: Sendable>(
+        _ body: @escaping @Sendable () async -> Value
+    ) async -> Value {
+        await Task(executorPreference: threads, operation: body).value
+    }
+
     /// Suspends the calling task until the time has passed or the task is cancelled.
     package static func sleep(for duration: GoDuration) async {
         await sleepers.sleep(until: SystemClock.steady() + duration)

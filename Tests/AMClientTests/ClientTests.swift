@@ -98,10 +98,20 @@ final class FakeServer: Sendable {
                     400, "\"bad \\\"x\\\" & y\"", { _ = try await $0.alerts() },
                     "[GET /alerts][400] getAlertsBadRequest \"bad \\\"x\\\" \\u0026 y\""
                 ),
-                (401, "no", { _ = try await $0.alerts() }, "[GET /alerts] getAlerts (status 401): {}"),
+                (401, "no", { _ = try await $0.alerts() }, "[GET /alerts] getAlerts (status 401): no"),
                 (
-                    422, "{}", { try await $0.expire("a b/c") },
-                    "[DELETE /silence/{silenceID}] deleteSilence (status 422): {}"
+                    422, #"{"code":601,"message":"no uuid"}"#, { try await $0.expire("a b/c") },
+                    "[DELETE /silence/{silenceID}] deleteSilence (status 422): no uuid"
+                ),
+                (503, #""full""#, { try await $0.post([]) }, "[POST /alerts] postAlerts (status 503): full"),
+                (
+                    503, "\nbusy\r\nnow", { try await $0.post([]) },
+                    "[POST /alerts] postAlerts (status 503): busy"
+                ),
+                (503, "", { try await $0.post([]) }, "[POST /alerts] postAlerts (status 503): {}"),
+                (
+                    200, "<html>Sign in", { try await $0.post([]) },
+                    "the server at http://host:1/api/v2 returned text/html, not JSON: is this an Alertmanager?"
                 ),
                 (
                     404, "", { _ = try await $0.silence("x") },

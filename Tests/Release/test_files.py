@@ -3,13 +3,15 @@
 import json
 import os
 import re
+import shutil
 import socket
 import tarfile
+from pathlib import Path
 
 import pytest
 from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
-from support import DIST, PATIENCE, ROOT, VERSION, Case, artifact, documented, run
+from support import API, DIST, PATIENCE, ROOT, VERSION, Case, artifact, documented, eventually, run
 
 
 class Files(Case):
@@ -105,12 +107,12 @@ class Packaging(Case):
         report = run("lintian", *options, "--fail-on=error", artifact("*.deb"))
         self.assertNotIn("md5sums", report)
 
-    def test_amclient_resolves_beside_a_newer_swift_nio(self) -> None:
+    def test_the_example_of_amclient_builds_beside_a_newer_swift_nio_and_runs(self) -> None:
         work = self.folder()
         run("git", "clone", "--bare", "--shared", ROOT, work / "amserver.git")
         run("git", "-C", work / "amserver.git", "update-ref", "refs/heads/main", "HEAD")
         (work / "Sources/Reporter").mkdir(parents=True)
-        (work / "Sources/Reporter/main.swift").write_text("import AMClient\n")
+        shutil.copy(ROOT / "examples/swift-client/main.swift", work / "Sources/Reporter")
         manifest = documented("The client as a Swift package").replace(
             "GIT_URL", f"file://{work}/amserver.git"
         )
@@ -136,3 +138,30 @@ class Packaging(Case):
         graph = run("swift", "package", *private, "show-dependencies", env=environment)
         self.assertIn("amserver.git@", graph)
         self.assertIn("swift-nio.git@2.999.0", graph)
+        run("swift", "build", *private, "--product=Reporter", env=environment)
+        self.expect_alert_to_fire_and_resolve(work / ".build/debug/Reporter")
+
+    def expect_alert_to_fire_and_resolve(self, reporter: Path) -> None:
+        """Runs the example against two servers that share nothing."""
+        nodes = [API(port) for port in (9093, 9193)]
+        for node in nodes:
+            self.start(
+                *(artifact("*/amserver"), "--config.file=packaging/alertmanager.yml"),
+                *(f"--storage.path={self.folder()}", "--cluster.listen-address="),
+                f"--web.listen-address={node.url.removeprefix('http://')}",
+            )
+            node.wait_until_ready()
+        marker = self.folder() / "backup.failed"
+        marker.touch()
+        self.start("env", "--chdir", marker.parent, reporter, *(node.url for node in nodes))
+
+        def alerts() -> list[dict[str, str]]:
+            return [alert for node in nodes for alert in node.json("/api/v2/alerts")]
+
+        eventually("both nodes have the alert", lambda: len(alerts()) == 2)
+        first = alerts()[0]
+        self.assertLessEqual(first["startsAt"], first["updatedAt"])
+        eventually("it is refreshed", lambda: alerts()[0]["endsAt"] > first["endsAt"])
+        self.assertEqual(alerts()[0]["startsAt"], first["startsAt"])
+        marker.unlink()
+        eventually("it is resolved", lambda: not alerts())

@@ -121,6 +121,8 @@ package struct IncomingResponse: Sendable {
     /// Whether a redirect turned the request into a GET and dropped its body, so that this is the response to
     /// the GET.
     package var followsDroppedBody = false
+    /// If a redirect turned another method into a GET: the URL that responded, without user and query.
+    package var urlOfGET: String?
     package init(
         status: Int, headers: HTTPFields = HTTPFields(), body: [UInt8] = [],
         bodyFailure: TransportFailure? = nil

@@ -128,6 +128,7 @@ extension Tool {
 
     /// - Parameter requestID: The request ID of the page that was being sent, if any.
     private static func cause(of error: ClientError, requestID: String?) -> String {
+        if error.kind == .setup { return error.description }
         guard case .refused(let status) = error.kind, status < 500 else {
             let advice = requestID.map {
                 ". The page may have been sent; retry with --request-id=\($0) to page only once"

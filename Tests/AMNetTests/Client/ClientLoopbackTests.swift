@@ -104,6 +104,7 @@ import Testing
         for path in ["/302", "/307", "/nowhere"] {
             let response = try await client.send(Self.post(server.url(path), "b"))
             #expect(response.followsDroppedBody == (path == "/302"))
+            #expect(response.urlOfGET == (path == "/302" ? server.url("/moved") : nil))
         }
         for got in server.received {
             let type = got.headers["Content-Type"] ?? "-"

@@ -8,13 +8,16 @@ import Testing
 
 /// The table under the orders of events that libcurl can cause.
 @Suite(.exclusive) final class SocketTableTests {
-    private let table = SocketTable(wakeEvent: -1, limits: ClientLimits()) { SystemClock.steady() }
+    private let table: SocketTable
     private let tally = DialTally()
     private let destination = ConnectionDestination(origin: "http://far.test", connectionKey: 0)
     private var pair: [Int32] = [-1, -1]
     private var opened: [Int32] = []
 
-    init() throws { try #require(socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0, &pair) == 0) }
+    init() throws {
+        table = try SocketTable(wakeEvent: -1, limits: ClientLimits()) { SystemClock.steady() }
+        try #require(socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0, &pair) == 0)
+    }
 
     deinit { for fd in pair + opened { close(fd) } }
 

@@ -222,6 +222,9 @@ extension TransferLoop {
         if isRedirect(job, transfer.status), follow(job, transfer) { return }
         var response = transfer.takeResponse(bodyFailure: broken)
         response.followsDroppedBody = !job.hop.carriesBody && !job.request.body.isEmpty
+        if job.hop.before > 0, job.hop.method != job.request.method {
+            response.urlOfGET = job.hop.url.redactedText
+        }
         finish(job, .success(response))
     }
 

@@ -48,17 +48,17 @@ final class TransferLoop {
     /// After `stop`: when the remaining requests are cancelled.
     private var end: UInt64?
 
-    init?(
+    init(
         inbox: TransferQueue, limits: ClientLimits, environment: [String: String], dials: DialTally,
         files: SecretFiles, names: NameResolver, clock: @escaping HTTPClient.Clock
-    ) {
-        guard let multi = curl_multi_init() else { return nil }
+    ) throws(ResourceFailure) {
+        sockets = try SocketTable(wakeEvent: inbox.wakeEvent, limits: limits, clock: clock)
+        guard let multi = curl_multi_init() else { throw ResourceFailure("cannot start libcurl", errno) }
         self.multi = multi
         self.inbox = inbox
         self.limits = limits
         self.clock = clock
         self.environment = environment
-        sockets = SocketTable(wakeEvent: inbox.wakeEvent, limits: limits, clock: clock)
         roots = SystemRoots(environment: environment)
         self.dials = dials
         self.files = files

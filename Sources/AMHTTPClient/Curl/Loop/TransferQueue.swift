@@ -47,9 +47,10 @@ final class TransferQueue: Sendable {
     /// An eventfd: readable when the loop must wake up.
     let wakeEvent: Int32
 
-    init() {
-        wakeEvent = eventfd(0, Int32(EFD_NONBLOCK | EFD_CLOEXEC))
-        if wakeEvent < 0 { SystemError.exit("cannot create an eventfd", errno) }
+    init() throws(ResourceFailure) {
+        let event: Int32 = eventfd(0, Int32(EFD_NONBLOCK | EFD_CLOEXEC))
+        if event < 0 { throw ResourceFailure("cannot create an eventfd", errno) }
+        wakeEvent = event
     }
 
     deinit { close(wakeEvent) }

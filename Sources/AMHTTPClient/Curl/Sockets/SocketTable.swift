@@ -48,13 +48,14 @@ final class SocketTable {
     /// When `shutDownExpired` must be called next.
     private(set) var nextExpiry: SteadyTime?
 
-    init(wakeEvent: Int32, limits: ClientLimits, clock: @escaping HTTPClient.Clock) {
+    init(wakeEvent: Int32, limits: ClientLimits, clock: @escaping HTTPClient.Clock) throws(ResourceFailure) {
+        let epoll: Int32 = epoll_create1(Int32(EPOLL_CLOEXEC))
+        if epoll < 0 { throw ResourceFailure("cannot create an epoll set", errno) }
+        self.epoll = epoll
         idleTime = .seconds(Int64(limits.idleSeconds))
         surplusIdleTime = min(limits.surplusIdleTime, idleTime)
         idlePerDestination = limits.idlePerDestination
         self.clock = clock
-        epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
-        if epoll < 0 { SystemError.exit("cannot create an epoll set", errno) }
         control(EPOLL_CTL_ADD, wakeEvent, EPOLLIN.rawValue)
     }
 
