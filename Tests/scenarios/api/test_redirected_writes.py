@@ -22,7 +22,9 @@ def test_a_write_behind_a_redirect_happens_or_fails(start_server, machine, amtoo
     for status in (301, 302, 303, 307, 308):
         name, keeps_method = f"Moved{status}", status >= 307
         silence = run(url, "silence", "add", "a=b", "--author=ci", "--comment=deployment").stdout.strip()
-        with Receiver(lambda one, status=status: Response(status, b"", {"Location": url + one.target})) as old:
+        with Receiver(
+            lambda one, status=status: Response(status, b"", {"Location": url + one.target})
+        ) as old:
             for result in (run(old.url, "alert", "add", name), run(old.url, "silence", "expire", silence)):
                 assert (result.returncode == 0) == keeps_method
                 assert keeps_method or f"a redirect to {url}/api/v2/" in result.stderr

@@ -3,6 +3,7 @@
 import re
 
 import pytest
+import yaml
 
 from scenarios.deployment.reader import Reader, block
 from scenarios.support import ROOT, localized
@@ -138,3 +139,31 @@ def test_the_shifts_of_a_file_warn_only_of_the_past(rota_reader):
     ):
         printed = rota_reader.type(f"amtool oncall --config.file=alertmanager.yml {flag} 2>&1")
         assert ("past shifts" in printed) == warns, flag
+
+
+def test_the_recipe_for_ci_finds_the_templates_of_the_server(reader_of):
+    reader, heading = reader_of("messages"), "Check a configuration in CI"
+    machine, template = reader.machine, (reader.machine.folder / "team.tmpl").read_text()
+    text = (machine.folder / "alertmanager.yml").read_text().replace("'*.tmpl'", "/etc/alertmanager/*.tmpl")
+    tls = "global:\n  http_config: {tls_config: {ca_file: /etc/alertmanager/ca.pem}}\n"
+    machine.write("alertmanager.yml", text.replace("global:\n", tls))
+    machine.environment["TMPDIR"] = str(machine.folder)
+    reader.type(
+        "git init -q && git add *.yml *.tmpl && git update-ref refs/tags/origin/main $(git write-tree)"
+    )
+    recipe = block("operations", heading)
+    assert "team.tmpl" not in reader.type(recipe)
+    machine.write("team.tmpl", template + '{{ define "new" }}{{ end }}\n')
+    assert "team.tmpl" in reader.type(recipe)
+    [hook] = yaml.safe_load(block("operations", heading, "yaml"))["repos"][0]["hooks"]
+    reader.type(hook["entry"])
+    machine.write("team.tmpl", "\n{{ nope }}")
+    for commands in (recipe, hook["entry"]):
+        result = machine.attempt("bash", "-e", "-c", commands)
+        assert result.returncode == 1 and "\nteam.tmpl:2:1: error" in result.stdout
+
+
+def test_the_first_example_has_no_finding(machine, amtool):
+    assert "No findings." in machine.run(
+        amtool, "check-config", "--strict", ROOT / "examples/alertmanager.yml"
+    )
