@@ -46,6 +46,47 @@ import Testing
         #expect(try await again.metric("amserver_history_bytes") ?? 0 > 0)
     }
 
+    @Test func `a filter keeps the acknowledgements of its alerts, and no others`() async throws {
+        let node = try TestNode(Self.quiet)
+        defer { node.server.stop() }
+        func post(_ name: String, _ severity: String, _ more: String = "") async throws {
+            let labels = #"{"alertname":"\#(name)","severity":"\#(severity)"}"#
+            #expect(
+                try await node.send("POST", "/api/v2/alerts", #"[{"labels":\#(labels)\#(more)}]"#).status
+                    == 200)
+        }
+        func acknowledge(_ name: String, by author: String) async throws {
+            let body = """
+                {"matchers":[{"name":"alertname","value":"\(name)","isRegex":false}],"createdBy":"\(author)",\
+                "startsAt":"2020-01-01T00:00:00Z","endsAt":"2099-01-01T00:00:00Z","comment":"c",\
+                "annotations":{"amserver_ack":"true"}}
+                """
+            #expect(try await node.send("POST", "/api/v2/silences", body).status == 200)
+        }
+        func authors(_ query: String) async throws -> [String] {
+            let export = try await node.get(Self.path + "format=ndjson&" + query).text
+            let records = try export.utf8.split(separator: 0x0A).map { try JSONValue(parsing: Array($0)) }
+            return records.filter { $0["action"]?.string == "created" }.compactMap { $0["createdBy"]?.string }
+        }
+        try await post("Disk", "warning", #","startsAt":"2020-01-01T00:00:00Z""#)
+        try await acknowledge("Disk", by: "before")
+        try await post("Disk", "critical", #","startsAt":"2020-01-02T00:00:00Z""#)
+        try await acknowledge("Disk", by: "during")
+        // An end in the past is found only through the time of its record.
+        try await post(
+            "Disk", "critical", #","startsAt":"2020-01-02T00:00:00Z","endsAt":"2020-01-03T00:00:00Z""#)
+        try await post("Load", "critical")
+        try await acknowledge("Load", by: "firing")
+        _ = try await node.silence("Load")
+        try await acknowledge("Disk", by: "after")
+        #expect(try await authors("filter=severity%3Dcritical") == ["firing", "during"])
+        #expect(try await authors("filter=severity%3Dwarning&kind=silence") == ["after", "during", "before"])
+        #expect(try await authors("filter=severity%3Dinfo") == [])
+        #expect(try await authors("filter=severity%3Dcritical&receiver=a") == [])
+        let load = try await Self.page(node, "kind=alert&limit=1")["records"]?[0]?["fingerprint"]?.string
+        #expect(try await authors("fingerprint=" + (load ?? "")) == ["firing"])
+    }
+
     @Test func `past shifts outlast a restart with another file`() async throws {
         func file(_ schedule: String, _ member: String) -> String {
             "route: {receiver: \(schedule)}\nreceivers: [{name: \(schedule), on_call: [{receivers: [\(member)]}]}, {name: \(member)}]"

@@ -66,19 +66,34 @@ package struct HistoryQuery: Sendable {
 
     package init() {}
 
+    /// Whether the query has a condition on alerts.
+    package var asksAboutAlerts: Bool { !matchers.isEmpty || fingerprint != nil }
+
     /// The requested kinds whose records have the fields that the conditions test.
     package var possibleKinds: [HistoryKind] {
         if receiver != nil || groupKey != nil || isDelivered != nil || isPartial {
             return kinds.filter { $0 == .notification }
         }
-        if fingerprint != nil { return kinds.filter { [.notification, .alert, .mute].contains($0) } }
-        return matchers.isEmpty ? kinds : kinds.filter { ![.config, .node, .shift].contains($0) }
+        return asksAboutAlerts ? kinds.filter { ![.config, .node, .shift].contains($0) } : kinds
+    }
+
+    /// Whether a silence is relevant to the query, or is an acknowledgement that may have covered one of its
+    /// alerts. `UnrelatedAcknowledgements` finds those that did not.
+    package func mayConcern(_ silence: Silence) -> Bool {
+        if concerns(silence) { return true }
+        guard silence.isAcknowledgement, fingerprint.map(silence.leavesOut) != true else { return false }
+        return silence.matcherSets.compactMap(\.allUsable).contains { set in
+            set.filter { $0.op == .equal }.allSatisfy { own in
+                matchers.allSatisfy { !$0.name.sameBytes(as: own.name) || $0.matches(own.value) }
+            }
+        }
     }
 
     /// Whether a silence is relevant to the query: it matches the labels in the query's `=` matchers, or the
-    /// query's matchers select the label values in one of its matcher sets.
-    package func concerns(_ silence: Silence) -> Bool {
-        silence.matches(LabelSet(matchers.filter { $0.op == .equal }.map { Label($0.name, $0.value) }))
+    /// query's matchers select the label values in one of its matcher sets. A fingerprint selects no silence.
+    func concerns(_ silence: Silence) -> Bool {
+        if fingerprint != nil { return false }
+        return silence.matches(LabelSet(matchers.filter { $0.op == .equal }.map { Label($0.name, $0.value) }))
             || silence.matcherSets.contains { set in matchers.allSatisfy { Self.selects($0, set) } }
     }
 

@@ -32,7 +32,7 @@ struct HistoryFilter {
     }
 
     /// Whether the query has a condition on alerts.
-    var asksAboutAlerts: Bool { !conditions.isEmpty || query.fingerprint != nil }
+    var asksAboutAlerts: Bool { query.asksAboutAlerts }
 
     /// Whether a `HistoryAlertList` has an alert that the query selects.
     mutating func selects(list: HistoryBlock) -> Bool {
@@ -61,7 +61,7 @@ struct HistoryFilter {
         case .notification, .failure: return matchesNotification(&fields, block)
         case .alert, .mute: return matchesAlert(&fields, block)
         case .silence:
-            return conditions.isEmpty || block.silence(&fields).map { query.concerns($0.silence) } == true
+            return !asksAboutAlerts || block.silence(&fields).map { query.mayConcern($0.silence) } == true
         case .shift: return query.includesRenewals || fields.byte() == 1
         case .config, .node: return true
         }

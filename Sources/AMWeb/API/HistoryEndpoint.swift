@@ -11,9 +11,11 @@ enum HistoryEndpoint {
     private static let exportType = "application/x-ndjson"
     /// The maximum number of records on a page.
     private static let maxRecords = 10_000
+    /// The maximum number of pages of resolutions that are read for the acknowledgements of one page.
+    private static let maxLookups: Int = 25
 
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
-        guard let source = call.app.storage.history else {
+        guard let history = call.app.storage.history else {
             return .respond(Responses.problem(503, "the history is off: --history.retention is 0"))
         }
         let query = try Self.query(&call.reader)
@@ -21,13 +23,41 @@ enum HistoryEndpoint {
             try call.query.value("format", "json or ndjson") { ["json": false, "ndjson": true][$0] }
             ?? call.request.headers.values("Accept").contains { $0.lowercased().contains(Self.exportType) }
         let total = call.query.last("limit") == nil ? Int.max : query.limit
-        return .read { _ in
-            switch source(query) {
+        return .read { context in
+            let view: AlertmanagerView = context.view
+            let source: HistorySource = { Self.page($0, history, view) }
+            return switch source(query) {
             case .failure(let failure): Responses.problem(503, Self.text(failure))
             case .success(let page) where isExport: Self.export(page, of: query, total: total, source)
             case .success(let page): Self.response(page)
             }
         }
+    }
+
+    /// Reads a page, without the acknowledgements of alerts that the query does not select. If the search for
+    /// their alerts takes too long or finds damage, the page keeps them.
+    private static func page(_ query: HistoryQuery, _ history: HistorySource, _ view: AlertmanagerView)
+        -> Result<HistoryPage, HistoryFailure>
+    {
+        let result = history(query)
+        guard case .success(var page) = result else { return result }
+        var unrelated = UnrelatedAcknowledgements(in: page, of: query)
+        unrelated.compare(with: view)
+        var end: HistoryPosition = .last
+        for _ in 0..<maxLookups {
+            guard var lookup = unrelated.resolutions else { break }
+            (lookup.end, lookup.limit) = (end, maxRecords)
+            let answer = history(lookup)
+            guard case .success(let resolved) = answer else { return answer }
+            if resolved.missing != nil { break }
+            unrelated.compare(with: resolved.records)
+            guard let next = resolved.next else {
+                unrelated.remove(from: &page)
+                break
+            }
+            end = next
+        }
+        return .success(page)
     }
 
     private static func text(_ failure: HistoryFailure) -> String {
