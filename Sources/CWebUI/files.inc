@@ -354,6 +354,9 @@ static const unsigned char ui_js_model_report_js[] = {
 static const unsigned char ui_js_model_routes_js[] = {
 #embed "ui/js/model/routes.js"
 };
+static const unsigned char ui_js_model_schedule_pages_js[] = {
+#embed "ui/js/model/schedule-pages.js"
+};
 static const unsigned char ui_js_model_selectors_js[] = {
 #embed "ui/js/model/selectors.js"
 };
@@ -410,6 +413,9 @@ static const unsigned char ui_js_other_pages_js[] = {
 };
 static const unsigned char ui_js_pages_alerts_ack_comment_js[] = {
 #embed "ui/js/pages/alerts/ack-comment.js"
+};
+static const unsigned char ui_js_pages_alerts_ack_line_js[] = {
+#embed "ui/js/pages/alerts/ack-line.js"
 };
 static const unsigned char ui_js_pages_alerts_details_link_js[] = {
 #embed "ui/js/pages/alerts/details-link.js"
@@ -690,6 +696,7 @@ static const am_webui_file files[] = {
     {"js/model/repetition.js", "text/javascript; charset=utf-8", ui_js_model_repetition_js, sizeof ui_js_model_repetition_js},
     {"js/model/report.js", "text/javascript; charset=utf-8", ui_js_model_report_js, sizeof ui_js_model_report_js},
     {"js/model/routes.js", "text/javascript; charset=utf-8", ui_js_model_routes_js, sizeof ui_js_model_routes_js},
+    {"js/model/schedule-pages.js", "text/javascript; charset=utf-8", ui_js_model_schedule_pages_js, sizeof ui_js_model_schedule_pages_js},
     {"js/model/selectors.js", "text/javascript; charset=utf-8", ui_js_model_selectors_js, sizeof ui_js_model_selectors_js},
     {"js/model/sent.js", "text/javascript; charset=utf-8", ui_js_model_sent_js, sizeof ui_js_model_sent_js},
     {"js/model/settings.js", "text/javascript; charset=utf-8", ui_js_model_settings_js, sizeof ui_js_model_settings_js},
@@ -709,6 +716,7 @@ static const am_webui_file files[] = {
     {"js/model/urgency.js", "text/javascript; charset=utf-8", ui_js_model_urgency_js, sizeof ui_js_model_urgency_js},
     {"js/other-pages.js", "text/javascript; charset=utf-8", ui_js_other_pages_js, sizeof ui_js_other_pages_js},
     {"js/pages/alerts/ack-comment.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_ack_comment_js, sizeof ui_js_pages_alerts_ack_comment_js},
+    {"js/pages/alerts/ack-line.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_ack_line_js, sizeof ui_js_pages_alerts_ack_line_js},
     {"js/pages/alerts/details-link.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_link_js, sizeof ui_js_pages_alerts_details_link_js},
     {"js/pages/alerts/details.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_js, sizeof ui_js_pages_alerts_details_js},
     {"js/pages/alerts/headline.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_headline_js, sizeof ui_js_pages_alerts_headline_js},

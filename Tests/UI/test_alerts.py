@@ -293,6 +293,7 @@ def test_an_acknowledgement_takes_a_comment_before_or_after(page: Page, empty: D
     type_text(page.get_by_label("Comment for the acknowledgement"), "rolling back")
     press(page, "Enter", *"eu-1", "Enter")
     shows(page, ".suppression", "rolling back")
+    shows(page, ".toast", "Undo (notifies again)")
     click(page, "Undo")
     click(page.locator(".panel"), "Acknowledge")
     click(page, "Add a comment")

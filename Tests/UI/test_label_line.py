@@ -1,6 +1,7 @@
 """The labels of a group: in its title, and on its label line."""
 
 import json
+import re
 from collections.abc import Iterator
 from contextlib import ExitStack
 
@@ -8,7 +9,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import ROOT, Deployment
-from samples import alert
+from samples import acknowledgement, alert
 from steps import rows, shows, visit
 
 SENDERS = json.loads((ROOT / "Tests/Vectors/pages/senders.json").read_text())
@@ -107,3 +108,21 @@ def test_the_link_of_a_notification_shows_all_labels(page: Page, empty: Deployme
     assert "unseen" not in text
     expect(page.get_by_role("button", name="Silence")).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") == 390
+
+
+@pytest.mark.parametrize(("width", "has_touch"), [(1366, False), (360, True)])
+def test_a_shared_acknowledgement_is_shown_once(page: Page, empty: Deployment, width: int) -> None:
+    page.set_viewport_size({"width": width, "height": 844})
+    empty.post_alerts([alert({"alertname": name, "pod": pod}) for name in "AB" for pod in "12"])
+    author = "payments-engineer-europe@example.org"
+    for matchers in ("alertname=A", "alertname=B pod=1"):
+        empty.api("silences", acknowledgement(matchers, author) | {"comment": "Rolling <b>back</b>"})
+    visit(page, empty.url)
+    line = page.locator(".ack-line span")
+    expect(line).to_have_text(re.compile(f"Acknowledged by .?{author}.*, .+ left: .?Rolling <b>back</b>"))
+    assert line.evaluate("(one) => one.scrollHeight <= one.clientHeight"), "the line is cut"
+    # Only in the group that is acknowledged in part.
+    expect(rows(page).filter(has_text="acknowledged by")).to_have_count(1)
+    empty.post_alerts([alert({"alertname": "A", "pod": "3"})])
+    expect(rows(page).filter(has_text="acknowledged by")).to_have_count(3)
+    expect(line).to_have_count(0)

@@ -38,7 +38,7 @@ def test_the_link_in_a_handover_notice_lists_the_alerts_of_the_schedule(page: Pa
     for schedule in ("duty", "backup"):
         visit(page, team.url, f"alerts?filter=%40receiver%3D%22{schedule}%22")
         shows(page, ".filter", schedule)
-        expect(rows(page)).to_contain_text(["acknowledged by oncall"])
+        shows(page, ".ack-line", "Acknowledged by oncall")
         expect(rows(page)).to_have_count(1)
 
 

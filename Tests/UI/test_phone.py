@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from deployment import Deployment
 from samples import alert, shop_alerts, silence
-from steps import click, open_schedule, rows, shows, type_text, visit
+from steps import click, open_schedule, shows, type_text, visit
 
 CHECKOUT = [one for one in shop_alerts() if one["labels"]["severity"] == "page"]
 
@@ -106,7 +106,9 @@ def test_a_group_in_the_list_is_acknowledged_and_silenced(page: Page, own_shop: 
     visit(page, own_shop.url)
     group = page.locator(".group", has_text="CheckoutErrorBudgetBurn")
     click(group, "Acknowledge all 3")
-    expect(rows(page).filter(has_text="acknowledged by eu-1")).to_have_count(3)
+    expect(group.get_by_role("img", name="acknowledged").and_(page.locator(".sign"))).to_have_count(3)
+    # The rows say it while the list stands still, and then the line below them.
+    expect(group).to_contain_text("acknowledged by eu-1", ignore_case=True)
     click(group, "Silence")
     expect(page.get_by_role("button", name="Its group")).to_have_attribute("aria-pressed", "true")
     shows(page, ".submit", "3 alerts", "Includes 3 critical alerts")

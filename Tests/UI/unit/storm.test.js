@@ -27,7 +27,7 @@ test("the most severe and then the rarest name leads the summary and the list", 
   ].sort(byPriority);
   deepEqual(
     countNames(alerts).map(({ lead, count }) => `${count} ${lead.name}`),
-    ["3 etcd", "50 Pod", "1 Disk"],
+    ["3 etcd", "49 Pod", "1 Disk", "1 Pod"],
   );
   deepEqual([...new Set(rarestFirst(alerts).map(({ name }) => name))], ["etcd", "Pod", "Disk"]);
 });

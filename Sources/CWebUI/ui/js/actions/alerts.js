@@ -94,6 +94,8 @@ function postAcknowledgements(alerts, comment) {
     `${nameAlerts(alerts, store.lines, toastRoom() - outcome.length)}: ${outcome}`,
     comment ? undefined : { label: "Add a comment", action: () => askForComment(alerts) },
     `acknowledge ${alerts.map(({ id }) => id).sort()}`,
+    // The end of an acknowledgement notifies at once. Undoing a renewal only shortens it.
+    creations.length ? "notifies again" : undefined,
   );
 }
 

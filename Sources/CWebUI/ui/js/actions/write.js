@@ -84,8 +84,9 @@ export async function updateSilence({ raw }, changes) {
  * @param {string} success
  * @param {MenuItem} [next] what to offer if all succeed
  * @param {string} [identity] the action and its target, if a quick repeat of it would do harm
+ * @param {string} [undoEffect] what the undo does besides restoring the earlier state
  */
-export async function applyChanges(changes, success, next, identity) {
+export async function applyChanges(changes, success, next, identity, undoEffect) {
   const startedAt = performance.now();
   for (const [other, time] of repeatableAt) if (time <= startedAt) repeatableAt.delete(other);
   if (rejectsClick() || (identity && repeatableAt.has(identity))) return;
@@ -104,6 +105,7 @@ export async function applyChanges(changes, success, next, identity) {
     message,
     undos.length ? () => undoChanges(undos) : undefined,
     message === success ? next : undefined,
+    undoEffect,
   );
 }
 

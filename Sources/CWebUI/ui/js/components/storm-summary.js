@@ -59,10 +59,10 @@ export class StormSummary {
       "p",
       names
         .slice(0, this.#isExpanded ? MOST_NAMES : fitting)
-        .map(({ lead, count }) =>
+        .map(({ key, lead, count }) =>
           h(
             "button",
-            { key: lead.name, ...this.#filterProps("alertname", lead.labels.alertname ?? "") },
+            { key, ...this.#filterProps("alertname", lead.labels.alertname ?? "") },
             alertSign(lead),
             h("b", formatNumber(count)),
             " ",

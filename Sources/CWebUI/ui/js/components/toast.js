@@ -7,7 +7,7 @@ import { redraw, redrawLive } from "../dom/render.js";
 
 import { textButton } from "./controls.js";
 
-/** @type {{text: string, undo?: () => unknown, next?: MenuItem} | undefined} */
+/** @type {{text: string, undo?: () => unknown, next?: MenuItem, undoEffect?: string} | undefined} */
 let toast;
 let count = 0;
 
@@ -18,9 +18,10 @@ export const toastRoom = () => (isPhone() ? 180 : Infinity);
  * @param {string} text
  * @param {() => unknown} [undo]
  * @param {MenuItem} [next] something more that the user may want to do
+ * @param {string} [undoEffect] what the undo does besides restoring the earlier state
  */
-export function showToast(text, undo, next) {
-  toast = { text, undo, next };
+export function showToast(text, undo, next, undoEffect) {
+  toast = { text, undo, next, undoEffect };
   count++;
   redraw();
 }
@@ -42,7 +43,7 @@ export const toastView = () =>
       h(
         "div",
         toast.next && textButton(toast.next.label, toast.next.action),
-        toast.undo && textButton("Undo", undoLast),
+        toast.undo && h("p", textButton("Undo", undoLast), toast.undoEffect && ` (${toast.undoEffect})`),
       ),
   );
 

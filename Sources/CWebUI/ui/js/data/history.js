@@ -17,6 +17,8 @@ import { Query } from "./query.js";
 import { store } from "./store.js";
 
 export const MOST_RECORDS = 5000;
+/** The longest period of one request for shifts. */
+const MAX_SHIFT_RANGE = 90 * DAY;
 
 /**
  * The newest records, at most `most`; none if the server keeps no history.
@@ -40,6 +42,30 @@ export async function fetchRecords(query, most = MOST_RECORDS, onDamage) {
     cursor = page.cursor;
   } while (cursor && records.length < most);
   return records.slice(0, most).map((record) => withIntervalKind(record, store.routes[0]));
+}
+
+/**
+ * Who was on call when these notifications were sent. A schedule is listed again for each 90 days.
+ * @param {HistoryRecord[]} notifications
+ */
+export async function fetchShiftsDuring(notifications) {
+  /** @type {ApiOnCall[]} */
+  const schedules = [];
+  let times = store.has("oncall") ? notifications.map(({ time }) => Date.parse(time)) : [];
+  times.sort((a, b) => a - b);
+  while (times.length) {
+    const part = times.filter((time) => time <= times[0] + MAX_SHIFT_RANGE);
+    const [start, end] = [part[0], part[part.length - 1]].map(isoTime);
+    /** @type {ApiOnCall[]} */
+    const answer = await getJson(`${API_OWN}/oncall`, { start, end });
+    // The server leaves out a time far outside the range, which must not reach into another range.
+    const after = isoTime(Date.parse(end) + 1);
+    for (const shift of answer.flatMap(({ shifts }) => shifts))
+      Object.assign(shift, { startsAt: shift.startsAt ?? start, endsAt: shift.endsAt ?? after });
+    schedules.push(...answer);
+    times = times.slice(part.length);
+  }
+  return schedules;
 }
 
 /**

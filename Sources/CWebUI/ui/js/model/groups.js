@@ -33,6 +33,19 @@ export class Group {
     return this.#isUniform ? severity : undefined;
   }
 
+  /** The acknowledgement that all its alerts have. One click may create several that read the same. */
+  get acknowledgement() {
+    const [{ acknowledgement: first }] = this.alerts;
+    const isShared = this.alerts.every(
+      ({ acknowledgement: other }) =>
+        first &&
+        other?.endsAt === first.endsAt &&
+        other.raw.createdBy === first.raw.createdBy &&
+        other.raw.comment === first.raw.comment,
+    );
+    return isShared ? first : undefined;
+  }
+
   get worst() {
     return this.alerts.reduce((worst, alert) => (alert.priority < worst.priority ? alert : worst));
   }

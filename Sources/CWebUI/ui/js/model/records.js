@@ -6,6 +6,7 @@ import { isolateText, joinPresent, listWords, plural } from "../text/words.js";
 import { indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { labelsText } from "./labels.js";
+import { silenceFinder } from "./silence.js";
 
 /**
  * "Resolved", or what has ended an alert in place of a recovery.
@@ -54,7 +55,7 @@ export function describeRecord(record) {
         title: !record.firing
           ? `${receiver} got the resolved notification`
           : record.medium === "call"
-            ? `${receiver} called`
+            ? `${receiver} was called`
             : deliveryTitle(receiver, reason),
         note: joinPresent([
           ...deliveryWords(record.firing ? reason : "", integration),
@@ -236,22 +237,32 @@ export function recordSubjects(record) {
  * One entry for each subject of each record. An alert has the receivers that were notified of it.
  * @param {HistoryRecord[]} records
  * @param {{of(labels: Labels): Severity}} scale
+ * @param {(record: NotificationRecord) => string[]} schedulesOf
  */
-export function filterableRecords(records, scale) {
+export function filterableRecords(records, scale, schedulesOf = () => []) {
+  /** @type {Map<NotificationRecord, string[]>} */
+  const known = new Map();
+  /** @param {NotificationRecord} record */
+  const receiversOf = (record) => {
+    const names = known.get(record) ?? [record.receiver, ...schedulesOf(record)];
+    known.set(record, names);
+    return names;
+  };
   const sent = indexBy(
     records.filter((record) => record.kind === "notification"),
     ({ alerts }) => alerts.map(({ fingerprint }) => fingerprint),
   );
-  return records.flatMap((record) => filterableRecord(record, scale, sent));
+  return records.flatMap((record) => filterableRecord(record, scale, sent, receiversOf));
 }
 
 /**
  * @param {HistoryRecord} record
  * @param {{of(labels: Labels): Severity}} scale
  * @param {Map<string, NotificationRecord[]>} sent by fingerprint
+ * @param {(record: NotificationRecord) => string[]} receiversOf
  * @returns {(Filterable & {record: HistoryRecord})[]}
  */
-function filterableRecord(record, scale, sent) {
+function filterableRecord(record, scale, sent, receiversOf) {
   const { at, title, note } = describeRecord(record);
   return recordSubjects(record).map(({ labels, fingerprint }) => ({
     record,
@@ -263,13 +274,48 @@ function filterableRecord(record, scale, sent) {
     field(name) {
       if (name === "severity") return unique([scale.of(labels).name, scale.of(labels).level]);
       if (name === "fingerprint" && fingerprint) return [fingerprint];
-      if (name === "receiver" && record.kind === "notification") return [record.receiver];
+      if (name === "receiver" && record.kind === "notification") return receiversOf(record);
       if (name === "receiver" && fingerprint)
-        return unique(sent.get(fingerprint)?.map(({ receiver }) => receiver) ?? []);
+        return unique(sent.get(fingerprint)?.flatMap(receiversOf) ?? []);
       if (name === "state" && record.kind === "alert") return [record.status];
       return record.kind === "silence" ? recordedSilences([record])[0].field(name) : [];
     },
   }));
+}
+
+/**
+ * Adds the acknowledgements of the alerts that a filter has found. One of `alertname="DiskFull"` does not pass
+ * `severity=critical` itself. Each alert that it covered either still fires or has the record of its resolution.
+ * `UnrelatedAcknowledgements` in the server has the same rule.
+ * @param {HistoryRecord[]} found
+ * @param {Alert[]} firing the current alerts that the filter has found
+ * @param {HistoryRecord[]} all
+ */
+export function withAcknowledgements(found, firing, all) {
+  if (found.length === all.length) return found;
+  const kept = new Set(found);
+  const others = new Map(
+    all
+      .filter((record) => record.kind === "silence" && record.annotations?.amserver_ack && !kept.has(record))
+      .map((record) => [recordedSilences([record])[0], record]),
+  );
+  if (others.size === 0) return found;
+  const findAcks = silenceFinder([...others.keys()]);
+  /** @type {(id: string, labels: Labels, period: Period) => void} */
+  const keepAcks = (id, labels, { from, to }) => {
+    for (const ack of findAcks(labels)) {
+      const latestStart = Date.parse(ack.raw.annotations?.amserver_ack ?? "") || ack.startsAt;
+      const record = others.get(ack);
+      if (record && from <= latestStart && ack.startsAt <= to && !ack.leavesOut(id)) kept.add(record);
+    }
+  };
+  for (const { id, labels, startsAt } of firing) keepAcks(id, labels, { from: startsAt, to: Infinity });
+  for (const record of found) {
+    if (record.kind !== "alert" || !record.endsAt) continue;
+    const [from, to] = [record.startsAt, record.time].map(Date.parse);
+    keepAcks(record.fingerprint, record.labels, { from, to });
+  }
+  return all.filter((record) => kept.has(record));
 }
 
 /**

@@ -39,8 +39,8 @@ export function windowEnd(repetition, { from, to }, offeredEnd) {
 }
 
 /**
- * The typed window or, if that is over, the same times on the next chosen day. The server repeats the local times
- * of the first occurrence, so that is never on a day on which a clock change skips one of them.
+ * The typed times on the first chosen day, from the typed one on, on which they are not over. The server repeats the
+ * local times of the first occurrence, so that is never on a day on which a clock change skips one of them.
  * @param {string} repetition
  * @param {number} start
  * @param {{to: number} | {duration: number}} end
@@ -58,7 +58,7 @@ export function firstOccurrence(repetition, start, end, now) {
   for (let day = daysPassed; day <= daysPassed + MAX_DAYS_AHEAD; day++) {
     const walls = [wallStart, wallEnd].map((wall) => wall + day * DAY);
     const [from, to] = walls.map((wall) => local.fromWall(wall));
-    const isChosen = day === 0 || days.includes(REPEAT_DAYS[(local.weekday(from) + 6) % 7]);
+    const isChosen = days.includes(REPEAT_DAYS[(local.weekday(from) + 6) % 7]);
     const exists = local.toWall(from) === walls[0] && local.toWall(to) === walls[1];
     if (isChosen && exists && to > now) return { from, to };
   }

@@ -17,12 +17,15 @@ const LEAST_SAMPLED_SHARE = 0.26;
 export const isStorm = (alerts) => alerts.length > SHORT_LIST;
 
 /**
- * The most urgent alert of each name with the number of its namesakes, in the order of the board.
+ * The most urgent alert of each name and severity, with the number of such alerts, in the order of the board.
  * @param {Alert[]} alerts
  */
 export function countNames(alerts) {
-  const byName = Map.groupBy(kindsByUrgency(alerts), ([{ name }]) => name);
-  return Array.from(byName.values(), (kinds) => ({
+  const byName = Map.groupBy(kindsByUrgency(alerts), ([{ name, severity }]) =>
+    JSON.stringify([name, severity.name]),
+  );
+  return Array.from(byName, ([key, kinds]) => ({
+    key,
     lead: kinds[0][0],
     count: kinds.reduce((sum, kind) => sum + kind.length, 0),
   }));

@@ -1,9 +1,8 @@
 // Draws the line with the labels that a group's alerts share.
 
-import { address } from "../../data/navigation.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { isNarrow, isPhone, isTouch, rem, smallTextWidth, windowWidth } from "../../dom/layout.js";
+import { isPhone, isTouch, rem, smallTextWidth } from "../../dom/layout.js";
 import { Memo } from "../../model/collections.js";
 import { fitLabels, sortForLabelLine } from "../../model/label-line.js";
 import { plural } from "../../text/words.js";
@@ -26,9 +25,7 @@ export function labelLine(list, group) {
   drawnLabelLines.set(group, memo);
   const [first] = group.alerts;
   const [line, shared, link] = [store.lines.lineOf(first), list.lineLabels(group), detailsLink(first.id)];
-  // Without the margins, the indent, a scroll bar and the details.
-  const width =
-    windowWidth() - rem((isPhone() ? 2 : 5) + (isTouch() ? 0 : 1) + (address.id && !isNarrow() ? 29 : 0));
+  const width = list.lineWidth;
   return memo.get([line, shared, link, width], () => {
     const labels = line.labels.filter(({ name }) => Object.hasOwn(shared, name));
     const { lines, omitted } = fitLabels(sortForLabelLine(labels), labelSpace(width), line.subject);

@@ -17,6 +17,7 @@ import { groupTitle, labelsKey, labelsText, pickLabels } from "../../model/label
 import { groupingMatchers } from "../../model/silence-scope.js";
 import { MINUTE } from "../../text/duration.js";
 import { formatNumber, joinPresent, plural } from "../../text/words.js";
+import { ackLine } from "./ack-line.js";
 import { labelLine } from "./label-line.js";
 import { notifiedList, notifiedPhrase } from "./notified.js";
 import { alertRow, cursorProps } from "./row.js";
@@ -62,12 +63,21 @@ export function alertListView(list) {
         },
         h("div.members", groupHeader(list, group), rowsView(list, group, visible), restButton(list, group)),
         hasExtras && [store.has("history") && groupLane(group), notifiedList(group)],
-        labelLine(list, group),
+        linesBelow(list, group),
         footer > 0 && h("div.group-foot", notifiedPhrase(group), groupButtons(group)),
       );
     }),
     h("p.position", { "aria-live": "polite" }, cursorPosition(list)),
   );
+}
+
+/**
+ * @param {AlertList} list
+ * @param {Group} group
+ */
+function linesBelow(list, group) {
+  const lines = [labelLine(list, group), ackLine(list, group)];
+  return lines.some(Boolean) && h("div.lines-below", lines);
 }
 
 /** @param {AlertList} list */
@@ -95,12 +105,15 @@ function rowsView(list, group, visible) {
   const [first, end] = [Math.floor(visible.from / row), Math.ceil(visible.to / row)].map((index) =>
     clamp(index, 0, count),
   );
+  const hasAckLine = Boolean(list.lineAcknowledgement(group));
   return (
     count > 0 &&
     h(
       "div",
       { role: "list", style: { "padding-top": `${first * row}px`, height: `${count * row}px` } },
-      group.alerts.slice(first, end).map((alert, index) => alertRow(list, group, alert, first + index)),
+      group.alerts
+        .slice(first, end)
+        .map((alert, index) => alertRow(list, group, alert, first + index, hasAckLine)),
     )
   );
 }

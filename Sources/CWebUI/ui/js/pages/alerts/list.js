@@ -16,6 +16,7 @@ import { SETTING_CHOICES } from "../../model/settings.js";
 import { isStorm } from "../../model/storm.js";
 import { namesFirst, rarestFirst } from "../../model/urgency.js";
 import { SECOND } from "../../text/duration.js";
+import { ACK_LINE_HEIGHT, ackLineCount } from "./ack-line.js";
 import { detailsLink } from "./details-link.js";
 import { notifiedLineCount } from "./notified.js";
 
@@ -74,6 +75,14 @@ export class AlertList {
   #labelLines = new Map();
   /** @type {Memo<Map<Group, Labels | undefined>>} */
   #labelLinesMemo = new Memo();
+  /**
+   * The groups that have a line for their acknowledgement, with its number of lines of text. They change only
+   * with the groups, so that acknowledging one does not move the buttons of the next.
+   * @type {Map<Group, number>}
+   */
+  #ackLines = new Map();
+  /** @type {Memo<Map<Group, number>>} */
+  #ackLinesMemo = new Memo();
 
   get isTable() {
     return chosenInQuery("view", SETTING_CHOICES.layout, settings.layout) === "table";
@@ -100,6 +109,26 @@ export class AlertList {
   /** About how many characters a group's title has for its labels. */
   get #titleRoom() {
     return isNarrow() ? 58 : 70;
+  }
+
+  /** Of a line below a group in pixels, without the margins, the indent, a scroll bar and the details. */
+  get lineWidth() {
+    return (
+      windowWidth() - rem((isPhone() ? 2 : 5) + (isTouch() ? 0 : 1) + (address.id && !isNarrow() ? 29 : 0))
+    );
+  }
+
+  /** @param {Group} group */
+  ackLines(group) {
+    return this.#ackLines.get(group) ?? 0;
+  }
+
+  /**
+   * The acknowledgement that a group shows below its rows instead of in each.
+   * @param {Group} group
+   */
+  lineAcknowledgement(group) {
+    return this.#ackLines.has(group) ? group.acknowledgement : undefined;
   }
 
   /** @param {Group} group */
@@ -187,6 +216,15 @@ export class AlertList {
         Object.keys(group.alerts[0].labels).some(labelLineTest(group, settings, titleRoom)),
       );
       return new Map(withLine.map((group) => [group, undefined]));
+    });
+    const { lineWidth } = this;
+    this.#ackLines = this.#ackLinesMemo.get([groups, lineWidth], () => {
+      const counts = new Map();
+      for (const group of isTable ? [] : groups) {
+        const { acknowledgement } = group;
+        if (acknowledgement) counts.set(group, ackLineCount(acknowledgement, lineWidth));
+      }
+      return counts;
     });
     this.groups.setItems(groups, (group) =>
       isTable ? group.alerts.length * sizes.row : this.#heightOf(group, sizes),
@@ -281,8 +319,7 @@ export class AlertList {
   #heightOf(group, { row, padding, heading, footer, labels }) {
     const rows = Math.min(this.rowCount(group) + 1, group.alerts.length) * this.rowHeight(group, row);
     const beside = isNarrow() ? 0 : rem(0.5 + 1.25 * notifiedLineCount(group));
-    return (
-      Math.max(heading + rows + footer, beside) + (this.hasLabelLine(group) ? labels : 0) + 2 * padding + 1
-    );
+    const below = (this.hasLabelLine(group) ? labels : 0) + rem(ACK_LINE_HEIGHT * this.ackLines(group));
+    return Math.max(heading + rows + footer, beside) + below + 2 * padding + 1;
   }
 }

@@ -33,16 +33,18 @@ const HIGHLIGHT_TIME = 2 * SECOND;
  * @param {Group} group
  * @param {Alert} alert
  * @param {number} index
+ * @param {boolean} hasAckLine whether the line below the group describes the alert's acknowledgement
  */
-export function alertRow(list, group, alert, index) {
+export function alertRow(list, group, alert, index, hasAckLine) {
   const hasColumns = list.isTable && !isPhone();
   const isSelected = list.selected.has(alert);
   const elsewhere = list.isTable
     ? pickLabels(alert.labels, hasColumns ? settings.columns : [])
     : { ...group.labels, ...list.lineLabels(group) };
   const line = store.lines.lineOf(alert);
+  const note = !hasAckLine && conditionNote(alert);
   // A note on the state takes room from the text.
-  const room = list.room - ((alert.condition === "firing" && !alert.isUnconfirmed) || isPhone() ? 0 : 30);
+  const room = list.room - (note && !isPhone() ? 30 : 0);
   const hasName = !hasColumns && !group.labels.alertname;
   const { leading, further } = labelsBeside(
     line,
@@ -82,7 +84,7 @@ export function alertRow(list, group, alert, index) {
         "div.labels",
         (list.isTable || !group.severity) && severityWord(alert.severity),
         leading.map((label) => labelButton(label)),
-        conditionNote(alert),
+        note,
       ),
       h(
         "div.labels.further",

@@ -6,7 +6,7 @@ import { dateField } from "../../components/date-field.js";
 import { FilterBox } from "../../components/filter-box.js";
 import { filterTerms } from "../../components/filter-chips.js";
 import { now } from "../../data/clock.js";
-import { fetchRecords, MOST_RECORDS } from "../../data/history.js";
+import { fetchRecords, fetchShiftsDuring, MOST_RECORDS } from "../../data/history.js";
 import { API_OWN, getJson } from "../../data/http.js";
 import { address, changeQuery, chosenInQuery, linkWith } from "../../data/navigation.js";
 import { calendar, severityScale } from "../../data/preferences.js";
@@ -18,7 +18,13 @@ import { Alert } from "../../model/alert.js";
 import { memoize, unique } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
 import { NO_NOISE } from "../../model/paging.js";
-import { filterableRecords, notificationCounts, recordKind } from "../../model/records.js";
+import {
+  filterableRecords,
+  notificationCounts,
+  recordKind,
+  withAcknowledgements,
+} from "../../model/records.js";
+import { scheduleFinder } from "../../model/schedule-pages.js";
 import { peopleOf } from "../../model/shifts.js";
 import { isoTime } from "../../text/calendar.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
@@ -71,8 +77,8 @@ export class HistoryPage {
     this.#query.shortestAge = layout === "report" ? 30 * SECOND : 5 * SECOND;
     const answer = this.#query.read(historyRequest(period, layout)) ?? this.#query.latest;
     if (!answer) return pageHead("History", this.#query.error || "Loading…");
-    const entries = this.#entries(answer.records, store.alerts);
-    const shown = this.#split(this.#filter.apply(entries));
+    const entries = this.#entries(answer, store.alerts);
+    const shown = this.#split(this.#filter.apply(entries), answer.records);
     const content = this.#content(layout, shown, answer);
     const nothing = () =>
       this.#filter.terms.length
@@ -250,8 +256,11 @@ async function fetchHistory({ start, end, filter: chosen, layout }) {
       ? []
       : fetchRecords({ kind: "mute", end: start, filter }, MOST_EARLIER_MUTES),
   ]);
+  const records = lists.flat();
+  const shifts = await fetchShiftsDuring(records.filter(({ kind }) => kind === "notification"));
   return {
-    records: lists.flat(),
+    records,
+    schedulesOf: scheduleFinder(shifts, [...store.routes.slice(0, 1), ...store.implicitRoutes]),
     isDamaged,
     completeFrom: Math.max(0, ...lists.map((list) => Date.parse(list[most - 1]?.time ?? "") || 0)),
     keptFrom: Date.parse(status?.history?.oldest.others ?? ""),
@@ -261,20 +270,23 @@ async function fetchHistory({ start, end, filter: chosen, layout }) {
 
 /**
  * What the filter applies to: the alerts that still fire, and the records.
- * @param {HistoryRecord[]} records
+ * @param {Awaited<ReturnType<typeof fetchHistory>>} answer
  * @param {Alert[]} alerts
  */
-function entriesOf(records, alerts) {
-  return [...alerts, ...recordEntries(records, severityScale)];
+function entriesOf({ records, schedulesOf }, alerts) {
+  return [...alerts, ...recordEntries(records, severityScale, schedulesOf)];
 }
 
 const recordEntries = memoize(filterableRecords);
 
-/** @param {(Filterable & {record?: HistoryRecord})[]} entries */
-function splitEntries(entries) {
-  const records = unique(entries.flatMap(({ record }) => record ?? []));
-  const current = entries.filter((entry) => entry instanceof Alert).map(currentEpisode);
-  return { records, episodes: [...current, ...pastEpisodes(records, severityScale)] };
+/**
+ * @param {(Filterable & {record?: HistoryRecord})[]} entries those that pass the filter
+ * @param {HistoryRecord[]} all
+ */
+function splitEntries(entries, all) {
+  const firing = entries.filter((entry) => entry instanceof Alert);
+  const records = withAcknowledgements(unique(entries.flatMap(({ record }) => record ?? [])), firing, all);
+  return { records, episodes: [...firing.map(currentEpisode), ...pastEpisodes(records, severityScale)] };
 }
 
 /**
