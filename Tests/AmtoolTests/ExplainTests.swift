@@ -52,6 +52,7 @@ import Testing
             case "/alerts":
                 return (200, !target.contains("filter") ? "[\(down),\(slow)]" : hasAlert ? "[\(slow)]" : "[]")
             case "http://localhost:9093/api/amserver/v1/explain":
+                if isAMServer, !hasAlert { return (200, "[]") }
                 return isAMServer
                     ? (200, "[{\"alert\":\(slow),\(members)\"groups\":[\(group)]}]")
                     : (404, "404 page not found")
@@ -168,5 +169,12 @@ import Testing
 
                 """)
         #expect(none == .init(out: "", errors: "Warning: no alert matches now.\n"))
+        #expect(run.errors == "")
+    }
+
+    @Test func `for an alert that is gone, AMServer's history is named`() async {
+        let gone = await Self.machine(isAMServer: true, hasAlert: false).run("alert", "explain", "Slow")
+        #expect(gone.errors.contains("`amtool history`"))
+        #expect(await Self.machine(isAMServer: true).run("alert", "explain", "Slow").errors == "")
     }
 }

@@ -1,3 +1,4 @@
+import AMTesting
 import AMText
 import Testing
 
@@ -54,12 +55,63 @@ struct NoteTests {
             ["A", "--start=2025-12-01", "--end=2026-01-01 04:30"],
             "Active: from Thu 2026-01-01 04:00 to 04:30 PST (30 min)."
         ),
-        (["A", "--repeat=tue UTC", "--start=1h"], "End the series now: amtool silence expire new"),
+        (["A", "--repeat=thu UTC", "--start=1h"], "End the series now: amtool silence expire new"),
     ])
     func `the summary fits the silence`(arguments: [String], line: String) async {
         let notes: String = await Self.machine().run(Self.add + arguments).errors
         #expect(notes.contains(line + "\n"))
         #expect(notes.contains("Undo") != notes.contains("repeats"))
+    }
+
+    @Test func `the undo of an acknowledgement says that it notifies`() async {
+        let notes: String = await Self.machine().run("ack", "A").errors
+        #expect(notes.hasSuffix("\nUndo, notifies again: amtool silence expire new\n"))
+    }
+
+    /// It is Thursday, and Friday in Auckland.
+    @Test(
+        arguments: [
+            (["--start=1h", "--repeat=sat UTC"], "Thursday in UTC"),
+            (["--start=1h", "--repeat=mon-fri"], nil),
+            (["--start=1h", "--repeat=thu Pacific/Auckland"], "Friday in Pacific/Auckland"),
+            (["--start=1h", "--repeat=fri Pacific/Auckland"], nil),
+            (["--start=49h", "--repeat=sat"], nil), (["--repeat=sat"], nil), (["--start=1h"], nil),
+        ] as [([String], String?)])
+    func `a start on a day without the series is pointed out`(flags: [String], day: String?) async {
+        let series: String = #"""
+            {"id":"old","status":{},"annotations":{"amserver_repeat":"sat"},"endsAt":"2027-01-01T00:00:00Z"}
+            """#
+        let machine = FakeMachine(zones: SystemZones.database) { method, target, _ in
+            (200, method == "POST" ? #"{"silenceID":"new"}"# : target == "/silence/old" ? series : "[]")
+        }
+        let errors: String = await machine.run(Self.add + ["A"] + flags).errors
+        #expect(errors.firstMatch(of: /--start is on a (.+?),/).map { String($0.1) } == day)
+        #expect(await machine.run("silence", "update", "old", "--start=1h").errors.contains("a Thursday"))
+        #expect(await machine.run("silence", "update", "old", "-c", "why").errors == "")
+    }
+
+    @Test(
+        arguments: [
+            ([], "3 acknowledged, silenced or inhibited alerts hidden; -a -s -i shows all."),
+            (["-a", "-s"], "2 inhibited alerts hidden; -a -s -i shows all."),
+            (["-s", "-i"], "1 active alert hidden; -a -s -i shows all."),
+            (["silent"], "1 acknowledged or silenced alert hidden; -a -s shows all."),
+            (["-a", "-s", "-i"], nil),
+        ] as [([String], String?)])
+    func `the alerts that the state filter hides are counted`(arguments: [String], note: String?) async {
+        let machine = FakeMachine(terminals: [2]) { _, target, _ in
+            let all: [(status: String, flags: [String])] = [
+                (#""silencedBy":["s"]"#, ["silenced"]), (#""state":"active""#, ["active"]),
+                (#""inhibitedBy":["i"]"#, ["inhibited"]),
+                (#""silencedBy":["s"],"inhibitedBy":["i"]"#, ["silenced", "inhibited"]),
+            ]
+            let shown: [String] = all.prefix(target.contains("silent") ? 1 : 4)
+                .filter { $0.flags.allSatisfy { target.contains($0 + "=true") } }
+                .map { #"{"status":{\#($0.status)}}"# }
+            return (200, "[" + shown.joined(separator: ",") + "]")
+        }
+        #expect(
+            await machine.run(["alert", "query"] + arguments).errors == note.map { "Note: \($0)\n" } ?? "")
     }
 
     @Test func `an alert name cannot add a line`() async {
@@ -125,7 +177,7 @@ struct NoteTests {
     @Test(arguments: [["alert"], ["silence"], ["silence", "export"], ["history"], ["history", "--summary"]])
     func `an empty result explains a bare name`(command: [String]) async {
         let run = await Self.machine().run(command + ["list", "a=b"])
-        #expect(run.errors == "Note: nothing matches. \"list\" was read as the name of an alert.\n")
+        #expect(run.errors == "Note: \"list\" was read as the name of an alert.\n")
         #expect(await Self.machine().run(command + ["alertname=list"]).errors == "")
     }
 

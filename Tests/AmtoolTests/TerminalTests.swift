@@ -21,8 +21,12 @@ import Testing
 
     @Test func `a table that is too wide for the terminal wraps its longest cells`() async {
         let summary = "a summary that is rather long, with averyverylongword\\nand two lines"
-        let machine = FakeMachine(
-            environment: ["NO_COLOR": "1"], terminals: [1], width: 62, server: Self.alerts(summary))
+        let alerts: String = [summary, "short", "short"].map { text -> Substring in
+            Self.alerts(text)("", "", "").1.dropFirst().dropLast()
+        }.joined(separator: ",")
+        let machine = FakeMachine(environment: ["NO_COLOR": "1"], terminals: [1], width: 62) { _, _, _ in
+            (200, "[\(alerts)]")
+        }
         let run = await machine.run("alert")
         #expect(
             run.out == """
@@ -31,26 +35,21 @@ import Testing
                                                     rather long, with
                                                     averyverylongword
                                                     and two lines
+                foo        2001-01-02 00:00:00 UTC  short               active
+                foo        2001-01-02 00:00:00 UTC  short               active
 
                 """)
     }
 
-    @Test func `ids are never wrapped, and dates only if nothing else can be`() async {
+    @Test func `ids are never wrapped, and dates only if nothing else can be`() {
         let id = "4fb00de0-0000-0000-0000-000000000000"
-        let machine = FakeMachine(environment: ["NO_COLOR": "1"], terminals: [1], width: 90) { _, _, _ in
-            (
-                200,
-                """
-                [{"id":"\(id)","status":{"state":"active"},"updatedAt":"2026-01-01T10:00:00.000Z",\
-                "comment":"the rack is being moved","createdBy":"ana","endsAt":"2026-01-01T14:00:00.000Z",\
-                "matchers":[{"isEqual":true,"isRegex":false,"name":"a","value":"b"}],\
-                "startsAt":"2026-01-01T10:00:00.000Z"}]
-                """
-            )
-        }
-        let run = await machine.run("silence")
+        let rows: [[FittedTable.Cell]] = [
+            OutputFormats.header("ID", "Matchers", "Ends At", "Created By", "Comment"),
+            OutputFormats.header(id, #"a="b""#, "2026-01-01 14:00:00 UTC", "ana", "the rack is being moved"),
+        ]
+        let paint = TerminalStyle(.never, isTerminal: true, environment: [:])
         #expect(
-            run.out == """
+            FittedTable(rows: rows, rigid: [2]).text(width: 90, paint) == """
                 ID                                    Matchers  Ends At             Created By  Comment
                 \(id)  a="b"     2026-01-01          ana         the rack
                                                                 14:00:00 UTC                    is being
@@ -63,11 +62,13 @@ import Testing
         "the pod checkout-frontend-6b51d431df-5d7f1\\nis not ready", "ディスク が いっぱい です ので 確認 して ください",
         "the disk 🔥 of the database is full", "디스크 of the database is nearly full",
     ])
-    func `a table with a long word or wide characters is printed as in a pipe`(summary: String) async {
+    func `a table with a long word or wide characters is not wrapped in columns`(summary: String) async {
         let server: FakeMachine.Server = Self.alerts(summary)
         let machine = FakeMachine(environment: ["NO_COLOR": "1"], terminals: [1], width: 62, server: server)
-        let piped: String = await FakeMachine(server: server).run("alert").out
-        #expect(await machine.run("alert").out == piped.replacing(/\ +\n/, with: "\n"))
+        let out: String = await machine.run("alert").out
+        let words: [Substring] = summary.replacing("\\n", with: " ").split(separator: " ")
+        #expect(out.hasPrefix("foo  Starts At: 2001-01-02 00:00:00 UTC\n  Summary: "))
+        #expect(out.split(whereSeparator: \.isWhitespace).dropFirst(7).dropLast(2) == words[...])
     }
 
     @Test func `no width cuts a word, and a wrapped table fits`() {

@@ -1,4 +1,4 @@
-internal import AMText
+package import AMText
 
 /// The days on which a silence repeats: `tue,thu Europe/Berlin`, `mon-fri`, `daily`.
 package struct Repetition {
@@ -48,6 +48,15 @@ package struct Repetition {
 
     /// Whether a time zone follows the days. Without one, they count in UTC.
     package static func namesZone(_ text: String) -> Bool { words(of: text).count > 1 }
+
+    /// The day of the week of `start` in the series' zone, such as `Sunday in Europe/Berlin`, if that is not one
+    /// of the series' days. Otherwise nil, also if the string is invalid.
+    package static func unchosenDay(of start: Timestamp, in text: String, zones: ZoneDatabase) -> String? {
+        guard let series = try? Repetition(text, zones: zones) else { return nil }
+        let weekday: Int = CivilDate.weekday(daysSinceEpoch: LocalTime(start, in: series.zone).day)
+        if series.weekdays.contains(weekday) { return nil }
+        return "\(CivilDate.weekdayNames[weekday]) in \(words(of: text).dropFirst().first ?? "UTC")"
+    }
 
     /// Splits at spaces, except those around commas.
     private static func words(of text: String) -> [Substring] {

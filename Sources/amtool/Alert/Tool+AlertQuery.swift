@@ -45,6 +45,10 @@ extension Tool {
         let asked = query
         let alerts = try await ask { () async throws(ClientError) in try await client.alerts(asked) }
         write(originalFormats.text(alerts), isPainted: true)
-        if alerts.isEmpty { noteEmptyResult() }
+        if let hidden = await hiddenAlertsNote(for: query, client) {
+            note(hidden)
+        } else if alerts.isEmpty {
+            noteEmptyResult()
+        }
     }
 }

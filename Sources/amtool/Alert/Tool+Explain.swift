@@ -73,6 +73,10 @@ extension Tool {
         }
         write(formats.text(reports), isPainted: true)
         if reports.isEmpty { warn("Warning: no alert matches now.") }
+        // Only AMServer explains alerts, and only it has a history.
+        if explained?.isEmpty == true, options.output != .json {
+            warn("For an alert that has resolved, use `amtool history` with the same matchers.")
+        }
     }
 
     private func runningSettings(_ client: AlertmanagerClient) async throws(ToolError) -> Settings {

@@ -18,21 +18,7 @@ extension OutputFormats {
                 .init(date(record.time, zone)), event, .init(subject), .init(all.joined(separator: ", ")),
             ]
         }
-        let all = [Self.header("Time", "Event", "Subject", "Details")] + rows
-        guard let width else { return table(all) }
-        if width >= Self.minHistoryTableWidth, let text = fittedTable(all, width: width) { return text }
-        return rows.map { stacked($0, width: width) }.joined()
-    }
-
-    /// The minimum terminal width for a table. Below it, the columns would leave too little space for labels.
-    private static let minHistoryTableWidth = 120
-
-    /// Formats a record for a narrow terminal: the time and the event on one line, and the other cells
-    /// wrapped below.
-    private func stacked(_ row: [FittedTable.Cell], width: Int) -> String {
-        let texts = row.dropFirst(2).filter { !$0.text.isEmpty }.flatMap { FittedTable.plain($0.text) }
-        return "\(paint(row[0].text, .bold))  \(paint(row[1].text, row[1].style))\n"
-            + FittedTable.wrapped(texts, width: max(1, width - 2)).map { "  \($0)\n" }.joined()
+        return table([Self.header("Time", "Event", "Subject", "Details")] + rows, namesCells: false)
     }
 
     func date(_ time: APITime, _ zone: Zone) -> String {

@@ -18,7 +18,7 @@ extension ToolCommand {
         let help = """
             Show who was notified, and what happened to alerts and silences. Needs an AMServer.
 
-                amtool history --since=18:00
+                amtool history --since=18:00 severity=critical
                 amtool history --outcome=failed
                 amtool history DiskFull instance=db1
                 amtool history --summary --since=7d
@@ -36,7 +36,7 @@ extension ToolCommand {
             ),
             .string(
                 "receiver", \.receiver,
-                help: "Show notifications to receivers that match this regular expression."
+                help: "Show notifications to receivers or schedules that match this regular expression."
             )
             .short("r"),
             .string(
@@ -78,10 +78,16 @@ extension Tool {
         (query.kinds, query.fingerprint) = (flags.kinds, flags.fingerprint)
         (query.receiver, query.outcome) = (options.receiver, flags.outcome)
         query.limit = 2000
+        let client: AlertmanagerClient = try await client()
+        let schedules: ScheduleFilter? = try await scheduleFilter(for: query, client)
+        if let schedules { query.receiver = schedules.receivers }
+        func selected(_ page: [APIHistoryRecord]) -> [APIHistoryRecord] {
+            page.filter { schedules?.selects($0) ?? true }
+        }
         if flags.showsSummary {
             var summary = HistorySummary(of: try matchers())
-            try await readHistory(query, from: client()) { records in
-                for record in records { summary.add(record) }
+            try await readHistory(query, from: client) { records in
+                for record in selected(records) { summary.add(record) }
                 return true
             }
             summary.finish()
@@ -90,10 +96,10 @@ extension Tool {
             return
         }
         // Request one more than the limit, to detect whether there are more.
-        query.limit = min(flags.limit, query.limit) + 1
+        if schedules == nil { query.limit = min(flags.limit, query.limit) + 1 }
         var records: [APIHistoryRecord] = []
-        try await readHistory(query, from: client()) { page in
-            records += page
+        try await readHistory(query, from: client) { page in
+            records += selected(page)
             return records.count <= flags.limit
         }
         write(formats.text(Array(records.prefix(flags.limit)), in: zone), isPainted: true)

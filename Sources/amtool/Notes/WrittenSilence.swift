@@ -38,7 +38,10 @@ struct WrittenSilence {
                 "End the series now: amtool silence expire \(ids)",
             ]
         }
-        if previous == nil { return ["Undo: amtool silence expire \(id)"] }
+        if previous == nil {
+            // The end of an acknowledgement notifies at once, and restarts the escalation.
+            return ["Undo\(content.isAcknowledgement ? ", notifies again" : ""): amtool silence expire \(id)"]
+        }
         return content.isAcknowledgement ? ["It covers only the alerts that it had acknowledged before."] : []
     }
 }

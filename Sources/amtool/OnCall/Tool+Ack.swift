@@ -12,7 +12,7 @@ extension ToolCommand {
                 acknowledged.
 
                 Repeats and escalation stop; new alerts and resolved notifications are still sent. \
-                `amtool silence expire ID` takes it back.
+                `amtool silence expire ID` ends it, and notifies again.
                 """, matchersOf: "ack"),
             flags: [
                 .string("author", \.author, help: "Who acknowledges. Default: the current user.").short(

@@ -33,7 +33,7 @@ extension Tool {
     /// Explains an empty result if the first argument is a name, which may be a guessed command such as `list`.
     func noteEmptyResult() {
         guard let word = options.arguments.first, Self.isPlain(word) else { return }
-        note("Note: nothing matches. \(Quote.quote(word)) was read as the name of an alert.")
+        note("Note: \(Quote.quote(word)) was read as the name of an alert.")
     }
 
     /// The matchers of the command line. A first argument without an operator is the name of an alert.

@@ -92,7 +92,7 @@ struct FittedTable {
     }
 
     /// Whether a terminal may give the character two cells: East Asian scripts, full-width forms and emoji.
-    private static func mayBeWide(_ scalar: Unicode.Scalar) -> Bool {
+    static func mayBeWide(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case ..<0x1100: false
         case ...0x11FF, 0x2329...0x232A, 0x2E80...0xA4CF, 0xA960...0xA97F, 0xAC00...0xD7FF, 0xF900...0xFAFF,

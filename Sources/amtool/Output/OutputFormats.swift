@@ -22,22 +22,16 @@ struct OutputFormats {
         self.width = width
     }
 
-    func table(_ rows: [[FittedTable.Cell]]) -> String {
+    /// - Parameter namesCells: Whether records that are stacked for a narrow terminal repeat the header's names.
+    func table(_ rows: [[FittedTable.Cell]], namesCells: Bool = true) -> String {
         guard width != nil || paint.isOn else {
             // Programs that read lines get exactly one for each row.
             return Table.rows(rows.map { row in row.map { VisibleText.line($0.text) } })
         }
-        guard let width else { return FittedTable(rows: rows).unwrapped(paint) }
-        if let text = fittedTable(rows, width: width) { return text }
-        // The terminal will wrap these rows, so the indentation of a cell's second line would fill whole lines.
-        let flat = rows.map { row in row.map { FittedTable.Cell(VisibleText.line($0.text), $0.style) } }
-        return FittedTable(rows: flat).unwrapped(paint)
-    }
-
-    /// A table that is wrapped to a width, or nil if that is impossible.
-    func fittedTable(_ rows: [[FittedTable.Cell]], width: Int) -> String? {
         let rigid: [Int] = (rows.first ?? []).indices.filter { Self.rigid.contains(rows[0][$0].text) }
-        return FittedTable(rows: rows, rigid: Set(rigid)).text(width: width, paint)
+        let table = FittedTable(rows: rows, rigid: Set(rigid))
+        guard let width else { return table.unwrapped(paint) }
+        return TerminalTable(table: table, width: width, paint: paint, namesCells: namesCells).text
     }
 
     private static let rigid: Set = [

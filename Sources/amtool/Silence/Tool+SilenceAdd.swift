@@ -67,6 +67,7 @@ extension Tool {
                 "Warning: --repeat counts days and times in UTC, not in your local time. "
                     + "To use a time zone, name it: --repeat='\(options.repetition) Europe/Berlin'.")
         }
+        warnOfUnchosenStart(of: silence)
         write(id + "\n")
         await noteWrites([WrittenSilence(id: id, content: silence)], client)
     }

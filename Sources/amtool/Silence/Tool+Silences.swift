@@ -59,6 +59,7 @@ extension Tool {
                 if let text = content.contradiction ?? posted.warning {
                     warn("Warning: silence id='\(silence.id)': \(text)")
                 }
+                warnOfUnchosenStart(of: content)
                 changed.append(silence)
                 written.append(WrittenSilence(id: posted.id, content: content, previous: previous))
             }
@@ -74,6 +75,17 @@ extension Tool {
         }
         await noteWrites(written, client)
         if let failure { throw failure }
+    }
+
+    /// Warns if `--start` makes a series begin on a day on which it does not repeat. For example, `--start=22:00`
+    /// with `--repeat=sat` also mutes tonight. Without the flag, the silence is meant to begin now.
+    func warnOfUnchosenStart(of silence: PostableSilence) {
+        guard !options.start.isEmpty, let days = silence.repetition,
+            let day = Repetition.unchosenDay(of: silence.startsAt.moment, in: days, zones: system.zones())
+        else { return }
+        warn(
+            "Warning: --start is on a \(day), not on a day of the series.\n"
+                + "The silence applies then too. To avoid that, give --start a date.")
     }
 
     /// Runs an operation for every id, even after a failure. With several ids, each failure is reported.

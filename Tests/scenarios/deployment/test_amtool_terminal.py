@@ -1,6 +1,7 @@
 """amtool in a pseudo-terminal, with 300 Kubernetes alerts. Run pytest with -s to read the screens."""
 
 import json
+import math
 import os
 import pty
 import re
@@ -113,6 +114,10 @@ def shell(
     return Shell(amtool, f"http://127.0.0.1:{server.port}", tmp_path)
 
 
+def screen_lines(text: str, columns: int = 80) -> int:
+    return sum(math.ceil(len(line) / columns) for line in text.splitlines())
+
+
 def test_no_table_cuts_a_word(shell: Shell) -> None:
     acknowledgement = shell.piped("ack KubePodCrashLooping namespace=payments-production").strip()
     shell.piped(
@@ -126,7 +131,8 @@ def test_no_table_cuts_a_word(shell: Shell) -> None:
         assert words, line
         for columns in (80, 200):
             assert words - set(shell.screen(line, columns).split()) == set(), (line, columns)
-    assert len(shell.screen("silence").splitlines()) == 5
+    for line in ("alert", "silence", "history --kind=silence"):
+        assert screen_lines(shell.screen(line, starter=())) <= screen_lines(shell.piped(line)), line
     assert max(map(len, shell.screen("silence", 240).splitlines())) <= 240
 
 
@@ -135,7 +141,7 @@ def test_each_write_says_what_it_did(shell: Shell, columns: int) -> None:
     said = shell.screen("ack severtiy!=critical", columns)
     assert re.fullmatch(
         rf"({ID})\nActive: from .* \(1 h\)\.\n300 alerts match now \(5 critical\): .* more names\.\n"
-        r"Undo: amtool silence expire \1\n",
+        r"Undo, notifies again: amtool silence expire \1\n",
         said,
     )
     assert shell.follow(said) == shell.piped("ack -q") == ""
