@@ -28,7 +28,7 @@ package struct DescriptorBudget: Sendable, Equatable {
         peers = hasPeers ? gossip.accepted + gossip.dialled + gossip.pooled : 0
         let rest = max(all - files - peers, 0)
         requests = min(max(rest * 3 / 16, 1), ClientLimits().total)
-        mails = min(max(rest / 16, 1), 256)
+        mails = min(max(rest / 16, 1), MailClient.maxConnections)
         let outgoing = requests * Self.perRequest + mails * Self.perMail
         clients = min(max(rest - outgoing, 1), HTTPServerLimits().connections)
     }

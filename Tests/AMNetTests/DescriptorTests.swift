@@ -30,6 +30,7 @@ import Testing
         }
         #expect(faults == [])
         #expect(DescriptorBudget(descriptors: 1 << 20, hasPeers: true).clientLimits.total == 2_048)
+        #expect(DescriptorBudget(descriptors: DescriptorBudget.recommended, hasPeers: true).mails == 2_048)
     }
 
     @Test func `a repeated event is reported at once, then once a minute with its count`() {

@@ -144,7 +144,7 @@ import Testing
                 let budget = DescriptorBudget(descriptors: descriptors, hasPeers: hasPeers)
                 let shares = [
                     Self.count(descriptors) + (hasPeers ? ", in a cluster" : ""), Self.count(budget.clients),
-                    Self.count(budget.requests), "\(budget.clientLimits.perHost)", "\(budget.mails)",
+                    Self.count(budget.requests), "\(budget.clientLimits.perHost)", Self.count(budget.mails),
                     Self.count(budget.peers), "\(budget.files)",
                 ]
                 let row = "| " + shares.joined(separator: " | ") + " |"

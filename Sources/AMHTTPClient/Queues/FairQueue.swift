@@ -17,6 +17,8 @@ package import AMText
 ///   probe may start when the previous one has finished or is a second old.
 /// - The rest of `total` is reserved for lanes with few requests in flight; see `hasCapacity`.
 /// - If there is no capacity even for a probe, a request that hangs is evicted for it; see `displace`.
+/// - A request does not hang while its host responds to others; see `HostResponses`. If those responses are
+///   late, no lane exceeds its share once the host has `perBusyHost` requests in flight.
 ///
 /// Not safe for concurrent use.
 package final class FairQueue<Item> {
@@ -36,10 +38,16 @@ package final class FairQueue<Item> {
     }
 
     /// The number of lanes, requests in flight and queued requests of one host or one owner.
-    fileprivate final class Load {
+    fileprivate class Load {
         var lanes = 0
         var running = 0
         var waiting = 0
+    }
+
+    fileprivate final class Host: Load {
+        var responses: HostResponses
+
+        init(hungAfter: GoDuration) { responses = HostResponses(hungAfter: hungAfter) }
     }
 
     fileprivate struct Key: Hashable {
@@ -50,7 +58,7 @@ package final class FairQueue<Item> {
     fileprivate final class Lane {
         let key: Key
         let owner: Load
-        let host: Load
+        let host: Host
         /// The requests in flight, the oldest first.
         var started: [Ticket] = []
         /// Extra time that this lane's requests get, in addition to `hungAfter`, before they may be evicted.
@@ -64,7 +72,7 @@ package final class FairQueue<Item> {
         var isInIdleLanes = false
         var isInBusyLanes = false
 
-        init(_ key: Key, owner: Load, host: Load) { (self.key, self.owner, self.host) = (key, owner, host) }
+        init(_ key: Key, owner: Load, host: Host) { (self.key, self.owner, self.host) = (key, owner, host) }
 
         var running: Int { started.count }
         var hasNext: Bool { waiting > 0 }
@@ -72,13 +80,14 @@ package final class FairQueue<Item> {
 
     private let total: Int
     private let perHost: Int
+    private let perBusyHost: Int
     private let maxWaiting: Int
     private let patience: GoDuration
     private let hungAfter: GoDuration
     package let probeInterval = GoDuration.seconds(1)
     private var lanes: [Key: Lane] = [:]
     private var owners: [String: Load] = [:]
-    private var hosts: [String: Load] = [:]
+    private var hosts: [String: Host] = [:]
     /// The lanes whose next request is within their share. `idleLanes` have no request in flight and are
     /// served first; `busyLanes` have at least one.
     private var idleLanes: [Lane] = []
@@ -92,13 +101,14 @@ package final class FairQueue<Item> {
     /// Creates a queue. Once `maxWaiting` requests are queued, only owners with fewer than `perHost` queued
     /// requests may add more.
     package init(
-        total: Int, perHost: Int, maxWaiting: Int = .max, patience: GoDuration = ClientLimits().patience,
-        hungAfter: GoDuration = ClientLimits().hungAfter
+        total: Int, perHost: Int, perBusyHost: Int = .max, maxWaiting: Int = .max,
+        patience: GoDuration = ClientLimits().patience, hungAfter: GoDuration = ClientLimits().hungAfter
     ) {
         self.hungAfter = hungAfter
         self.patience = patience
         self.total = max(total, 1)
         self.perHost = max(perHost, 1)
+        self.perBusyHost = perBusyHost
         self.maxWaiting = maxWaiting
     }
 
@@ -158,6 +168,16 @@ package final class FairQueue<Item> {
         return startBeyondShare(in: lane, at: now).map { (hung, $0) }
     }
 
+    /// Records that the host has responded to a request in flight.
+    /// - Parameter isFinal: Whether the host has done all that the request asked for.
+    package func recordResponse(to ticket: Ticket, isFinal: Bool, at now: SteadyTime) {
+        guard let start = ticket.startedAt else { return }
+        ticket.lane.host.responses.record(toRequestFrom: start, isFinal: isFinal, at: now)
+    }
+
+    /// When the host of a request last responded, or nil if it has not since it was last without requests.
+    package func lastResponse(ofHostOf ticket: Ticket) -> SteadyTime? { ticket.lane.host.responses.last }
+
     /// Removes a request that waits or is in flight. Does nothing the second time.
     package func remove(_ ticket: Ticket) {
         guard !ticket.isRemoved else { return }
@@ -171,6 +191,7 @@ package final class FairQueue<Item> {
         }
         if ticket.isBeyondShare { beyondShare -= 1 }
         if lane.probe?.ticket == ObjectIdentifier(ticket) { lane.probe = nil }
+        if lane.host.waiting == 0, lane.host.running < perBusyHost { lane.host.responses.isBusy = false }
         dropRemoved(of: lane)
         if lane.running == 0, !lane.hasNext { close(lane) } else { enqueueIfReady(lane) }
     }
@@ -217,7 +238,9 @@ package final class FairQueue<Item> {
     private func displaceable(in lane: Lane) -> (ticket: Ticket, from: SteadyTime)? {
         guard lane.running > 0 else { return nil }
         let ticket = lane.started[lane.running / 2]
-        return ticket.startedAt.map { (ticket, $0 + hungAfter + lane.extraTime) }
+        guard let start = ticket.startedAt else { return nil }
+        let queuedUntil: SteadyTime = lane.host.responses.queuedUntil(requestFrom: start) ?? start
+        return (ticket, max(start + hungAfter + lane.extraTime, queuedUntil))
     }
 
     /// Whether the total load allows a lane to start a request within its share. The threshold is higher if
@@ -233,8 +256,13 @@ package final class FairQueue<Item> {
     private var hasCapacityForProbes: Bool { running < total * 2 / 3 }
 
     private func overdueAt(_ lane: Lane) -> SteadyTime? {
-        guard lane.running > 0, hasCapacityForProbes, let due = lane.tickets.first?.overdueAt else {
+        guard lane.running > 0, hasCapacityForProbes, var due = lane.tickets.first?.overdueAt else {
             return nil
+        }
+        // Further requests would only wait in a busy host's queue. If they time out there, the host still
+        // serves them, and then their retries too. So they wait here, unless the lane's requests hang.
+        if lane.host.responses.isBusy, lane.host.running >= perBusyHost, let hung = displaceable(in: lane) {
+            due = max(due, hung.from)
         }
         return isCrowded ? max(due, lane.probe?.until ?? due) : due
     }
@@ -274,7 +302,8 @@ package final class FairQueue<Item> {
 
     private func lane(_ key: Key) -> Lane {
         if let known = lanes[key] { return known }
-        let lane = Lane(key, owner: owners[key.owner] ?? Load(), host: hosts[key.host] ?? Load())
+        let host: Host = hosts[key.host] ?? Host(hungAfter: hungAfter)
+        let lane = Lane(key, owner: owners[key.owner] ?? Load(), host: host)
         (lanes[key], owners[key.owner], hosts[key.host]) = (lane, lane.owner, lane.host)
         lane.owner.lanes += 1
         lane.host.lanes += 1
@@ -303,6 +332,7 @@ package final class FairQueue<Item> {
         lane.waiting += waiting
         if waiting < 0, !lane.hasNext { waitingLanes.removeAll { $0 === lane } }
         lane.owner.waiting += waiting
+        lane.host.waiting += waiting
         self.running += running
         lane.owner.running += running
         lane.host.running += running

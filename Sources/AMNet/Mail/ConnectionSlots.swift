@@ -39,13 +39,17 @@ final class ConnectionSlots: Sendable {
     /// servers limit the connections per client.
     static let patience: GoDuration = .milliseconds(250)
 
+    /// The highest soft limit of one server. It is also the hard limit of a server that is busy.
+    static let maxPerHost: Int = 64
+
     private let state: Mutex<State>
 
     init(total: Int, perHost: Int, hungAfter: GoDuration = ClientLimits().hungAfter) {
         state = Mutex(
             State(
                 queue: FairQueue(
-                    total: total, perHost: perHost, patience: Self.patience, hungAfter: hungAfter)))
+                    total: total, perHost: min(perHost, Self.maxPerHost), perBusyHost: Self.maxPerHost,
+                    patience: Self.patience, hungAfter: hungAfter)))
     }
 
     var open: Int { state.withLock { $0.queue.running } }
@@ -82,6 +86,24 @@ final class ConnectionSlots: Sendable {
             return state.advance()
         }
         for promise in promises { promise.fulfil(()) }
+    }
+
+    /// The progress of a slot's server, over all its connections.
+    func progress(ofHostOf slot: Slot) -> RelayProgress {
+        RelayProgress(
+            record: { step in
+                self.state.withLock { state in
+                    guard let ticket = state.tickets[ObjectIdentifier(slot)] else { return }
+                    state.queue.recordResponse(
+                        to: ticket, isFinal: step == .confirmation, at: SystemClock.steady())
+                }
+            },
+            silence: {
+                let last: SteadyTime? = self.state.withLock { state in
+                    state.tickets[ObjectIdentifier(slot)].flatMap(state.queue.lastResponse(ofHostOf:))
+                }
+                return last.map { SystemClock.steady() - $0 }
+            })
     }
 
     /// Advances the queue only if something is due, because thousands of tasks may be polling.

@@ -1,4 +1,5 @@
 import AMBytes
+import AMText
 import NIOCore
 import NIOSSL
 import NIOTLS
@@ -16,16 +17,23 @@ final class MailChannelHandler: ChannelInboundHandler {
     private(set) var failure: TransportFailure?
     private let deadline: NIODeadline
     private var timer: Scheduled<Void>?
-    /// The timeout for the server's greeting in milliseconds, or nil for none.
-    private let greetingLimit: Int?
+    private let address: String
+    private let progress: RelayProgress
+    /// How long the server may be silent on all its connections before this one gives up on the greeting. Nil
+    /// if there is no limit, or the greeting has begun.
+    private var greetingLimit: GoDuration?
     private var greetingTimer: Scheduled<Void>?
+    /// The code of the previous reply, or nil before the greeting.
+    private var lastCode: Int?
 
     /// The maximum number of unrequested replies that are buffered.
     private static let readyLimit = 64
 
-    init(deadline: NIODeadline, greetingLimit: Int?) {
+    init(_ server: MailServer, deadline: NIODeadline, progress: RelayProgress) {
         self.deadline = deadline
-        self.greetingLimit = greetingLimit
+        self.progress = progress
+        address = MailFailures.address(host: server.host, port: server.port)
+        greetingLimit = server.greetingMilliseconds.map { .milliseconds(Int64($0)) }
     }
 
     func handlerAdded(context: ChannelHandlerContext) { setDeadline(deadline, of: context.channel) }
@@ -36,20 +44,41 @@ final class MailChannelHandler: ChannelInboundHandler {
         timer?.cancel()
         let handler = NIOLoopBound(self, eventLoop: channel.eventLoop)
         timer = channel.eventLoop.scheduleTask(deadline: deadline) {
-            handler.value.end(with: TransportFailure(.timeout, "context deadline exceeded"))
-            channel.close(promise: nil)
+            handler.value.timeOut("context deadline exceeded", channel)
         }
     }
 
     func channelActive(context: ChannelHandlerContext) {
         if let greetingLimit {
-            let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
-            greetingTimer = context.eventLoop.scheduleTask(in: .milliseconds(Int64(greetingLimit))) {
-                let (handler, context) = bound.value
-                handler.fail(TransportFailure(.timeout, "i/o timeout"), context)
-            }
+            awaitGreeting(for: .nanoseconds(greetingLimit.nanoseconds), on: context.channel)
         }
         context.fireChannelActive()
+    }
+
+    /// A busy server greets its connections in turn. So the wait continues while it serves others.
+    private func awaitGreeting(for wait: TimeAmount, on channel: any Channel) {
+        let bound = NIOLoopBound(self, eventLoop: channel.eventLoop)
+        greetingTimer = channel.eventLoop.scheduleTask(in: wait) {
+            let handler: MailChannelHandler = bound.value
+            if let limit = handler.greetingLimit, let silence = handler.progress.silence(), silence < limit {
+                handler.awaitGreeting(for: .nanoseconds(limit.nanoseconds - silence.nanoseconds), on: channel)
+            } else {
+                handler.timeOut("i/o timeout", channel)
+            }
+        }
+    }
+
+    private func timeOut(_ cause: String, _ channel: any Channel) {
+        var text: String = cause
+        if greetingLimit != nil {
+            text += ": no greeting came from \(address)"
+            // A server that expects TLS never greets a plain connection. One that has greeted others is busy.
+            if progress.silence() == nil {
+                text += "; if the server starts with TLS, set force_implicit_tls: true"
+            }
+        }
+        end(with: TransportFailure(.timeout, text))
+        channel.close(promise: nil)
     }
 
     func handlerRemoved(context: ChannelHandlerContext) {
@@ -84,10 +113,12 @@ final class MailChannelHandler: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         greetingTimer?.cancel()
-        greetingTimer = nil
+        (greetingTimer, greetingLimit) = (nil, nil)
         do throws(TransportFailure) {
             for byte in unwrapInboundIn(data).readableBytesView {
                 guard let reply = try reader.take(byte) else { continue }
+                if let step = RelayProgress.Step(reply, after: lastCode) { progress.record(step) }
+                lastCode = reply.code
                 if let promise = waiting {
                     waiting = nil
                     promise.succeed(reply)

@@ -10,18 +10,23 @@ import NIOSSL
 /// Connects to mail servers. One thread serves all connections; it starts with the first of them or with
 /// `prepare`.
 package final class MailClient: Sendable {
+    /// The number of connections if the file descriptors allow it. Half of them start at once. In a cluster,
+    /// the next node repeats the emails that wait for a connection for longer than the peer timeout.
+    package static let maxConnections: Int = 2_048
+
     let streamDialer: StreamDialer
     private let slots: ConnectionSlots
 
     /// Creates a client.
     /// - Parameters:
     ///   - environment: SSL_CERT_FILE and SSL_CERT_DIR name the CAs to trust.
-    ///   - connections: The maximum number of open connections. A quarter of it is the soft limit per server.
+    ///   - connections: The maximum number of open connections. A quarter of it is the soft limit per server,
+    ///     up to `ConnectionSlots.maxPerHost`.
     ///   - hungAfter: The age after which a connection counts as hanging, and may be closed for a newer
     ///     email. It is longer than for HTTP: a busy relay still delivers the closed connection's email, and
     ///     the retry makes its queue longer.
     package init(
-        environment: [String: String] = [:], connections: Int = 256,
+        environment: [String: String] = [:], connections: Int = maxConnections,
         hungAfter: GoDuration = .minutes(1), files: SecretFiles = SecretFiles(),
         names: NameResolver = NameResolver()
     ) {
@@ -55,26 +60,37 @@ package final class MailClient: Sendable {
         let addresses = try await streamDialer.addresses(of: server.host, until: time)
         let loop = try streamDialer.loop()
         let hostPort = "\(server.host):\(port)"
-        guard let slot = await slots.enter(owner: server.owner, host: hostPort, until: time) else {
+        // A server that greets over TLS shows no progress to an integration that lacks `force_implicit_tls`.
+        let relay: String = server.isImplicitTLS ? "tls \(hostPort)" : hostPort
+        guard let slot = await slots.enter(owner: server.owner, host: relay, until: time) else {
             throw StreamDialer.late("dial tcp \(hostPort)")
         }
-        let limit = max(.nanoseconds(1), min(.seconds(StreamDialer.connectSeconds), deadline - .now()))
+        let progress: RelayProgress = slots.progress(ofHostOf: slot)
         let end: MailChannel.End
         do {
-            end = try await ClientBootstrap(group: loop)
-                .resolver(KnownAddresses(addresses: addresses, loop: loop))
-                .connectTimeout(limit)
-                .connect(host: server.host, port: port) { channel in
-                    channel.eventLoop.makeCompletedFuture {
-                        let reader = MailChannelHandler(
-                            deadline: deadline, greetingLimit: server.greetingMilliseconds)
-                        if server.isImplicitTLS { try tls.encrypt(channel) }
-                        try channel.pipeline.syncOperations.addHandler(reader)
-                        slot.displaced.observe { channel.pipeline.fireErrorCaught(MailFailures.displaced) }
-                        return MailChannel.End(
-                            channel: channel, reader: NIOLoopBound(reader, eventLoop: channel.eventLoop))
+            end = try await Self.dial(until: deadline, progress) { limit in
+                try await ClientBootstrap(group: loop)
+                    .resolver(KnownAddresses(addresses: addresses, loop: loop))
+                    .connectTimeout(limit)
+                    // A server whose accept queue overflows may forget a connection that looks established
+                    // here. The client waits for the greeting and sends nothing, so only a keepalive finds out.
+                    // Source: Go net `KeepAliveConfig`, whose default this is.
+                    .channelOption(.socketOption(.so_keepalive), value: 1)
+                    .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 15)
+                    .channelOption(.tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: 15)
+                    .connect(host: server.host, port: port) { channel in
+                        channel.eventLoop.makeCompletedFuture {
+                            let reader = MailChannelHandler(server, deadline: deadline, progress: progress)
+                            if server.isImplicitTLS { try tls.encrypt(channel) }
+                            try channel.pipeline.syncOperations.addHandler(reader)
+                            slot.displaced.observe {
+                                channel.pipeline.fireErrorCaught(MailFailures.displaced)
+                            }
+                            return MailChannel.End(
+                                channel: channel, reader: NIOLoopBound(reader, eventLoop: channel.eventLoop))
+                        }
                     }
-                }
+            }
         } catch {
             slots.leave(slot)
             // After the deadline, report a timeout: the handler has closed the channel then, so the error
@@ -96,5 +112,23 @@ package final class MailClient: Sendable {
             }
         }
         return connection
+    }
+
+    /// Calls `connect` with its timeout. A busy server ignores new connections while its accept queue is full.
+    /// So after a timeout, dial again if the server has served others meanwhile.
+    static func dial<Connection>(
+        until deadline: NIODeadline, _ progress: RelayProgress,
+        _ connect: (TimeAmount) async throws -> Connection
+    ) async throws -> Connection {
+        let seconds: Int64 = StreamDialer.connectSeconds
+        while true {
+            do {
+                return try await connect(max(.nanoseconds(1), min(.seconds(seconds), deadline - .now())))
+            } catch ChannelError.connectTimeout(let waited) {
+                guard let silence = progress.silence(), silence < .seconds(seconds), .now() < deadline,
+                    !Task.isCancelled
+                else { throw ChannelError.connectTimeout(waited) }
+            }
+        }
     }
 }

@@ -15,7 +15,7 @@ enum MailFailures {
     static func connecting(_ error: any Error, host: String, port: String, preferred: IPAddress?)
         -> TransportFailure
     {
-        let hostPort = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+        let hostPort: String = address(host: host, port: port)
         switch error {
         case let error as NIOConnectionError:
             let first = error.connectionErrors.first { IPAddress($0.target.ipAddress ?? "") == preferred }
@@ -31,6 +31,10 @@ enum MailFailures {
             let inner = cause(error)
             return TransportFailure(inner.kind, "dial tcp \(hostPort): \(inner.text)")
         }
+    }
+
+    static func address(host: String, port: String) -> String {
+        host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
     }
 
     private static func shown(_ address: NIOCore.SocketAddress) -> String? {

@@ -148,7 +148,10 @@ import Testing
         settings.greetingMilliseconds = 1
         let connection = try await client.connect(settings)
         let late = await #expect(throws: TransportFailure.self) { try await connection.reply() }
-        #expect(late == TransportFailure(.timeout, "i/o timeout"))
+        let text =
+            "i/o timeout: no greeting came from 127.0.0.1:\(settings.port); "
+            + "if the server starts with TLS, set force_implicit_tls: true"
+        #expect(late == TransportFailure(.timeout, text))
         client.stop()
     }
 

@@ -11,7 +11,7 @@ import pytest
 
 from scenarios.delivery.tls.certificates import issue
 from scenarios.support import Receiver, Response, Server, eventually, free_port
-from scenarios.support.mocks.mail_relay import MailRelay
+from scenarios.support.mocks.mail_relay import MailRelay, failed_attempts
 
 pytestmark = pytest.mark.part("slow")
 
@@ -148,3 +148,4 @@ def test_a_storm_at_a_busy_relay(program, step, request, launch, exit_stack, clo
     print(f"{program}, slow {step}: {len(relay.emails)} emails in {time.monotonic() - began:.0f} s")
     await_flush_after_successes(server, 500)
     assert Counter(Counter(relay.emails).values()) == {1: 500}
+    assert failed_attempts(server) == 0

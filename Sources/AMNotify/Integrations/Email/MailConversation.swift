@@ -86,18 +86,8 @@ struct MailConversation {
 
     private func greet() async throws(Failure) {
         let name = "create SMTP client"
-        let reply: MailReply
-        do throws(Failure) {
-            reply = try await step(name) { (connection) throws(TransportFailure) in
-                try await connection.reply()
-            }
-        } catch {
-            guard error.isTimeout, !connection.isEncrypted else { throw error }
-            var failure = error
-            failure.text +=
-                ": no greeting came from \(settings.smarthost); if the server starts with TLS, "
-                + "set force_implicit_tls: true"
-            throw failure
+        let reply: MailReply = try await step(name) { (connection) throws(TransportFailure) in
+            try await connection.reply()
         }
         try expect(reply, 220, name)
     }
