@@ -127,6 +127,18 @@ import Testing
         #expect(totals.excused == 2 && scene.same == 3 && scene.differences == [])
     }
 
+    @Test(arguments: [true, false])
+    func `the partner of a failing template is not excused`(oursIsFirst: Bool) {
+        var scene = ShadowScene()
+        scene.cluster.templateFailure = "title: no such template"
+        scene.fire("A", at: oursIsFirst ? [shadow] : members)
+        // Both sides have the alert before either notifies.
+        scene.run(to: 21.5)
+        scene.fire("A", at: oursIsFirst ? members : [shadow])
+        scene.run(to: 60)
+        #expect(scene.view?.result.receivers == ["team": .init(theirs: 1, ours: 1)] && scene.same == 0)
+    }
+
     @Test(arguments: [true, false]) func `an integration that one side lacks is named`(weLackIt: Bool) {
         let fewer = ShadowScene.settings()
         var more = fewer
