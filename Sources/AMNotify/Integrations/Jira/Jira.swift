@@ -25,10 +25,13 @@ package struct Jira: Integration {
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .jira)
         let group = notification.groupHash
+        let scope: String
         let issue: JiraIssue?
         do throws(DeliveryFailure) {
-            let found = try await search(group, rendering, context)
-            issue = if let found { found } else { try await remembered(notification, context) }
+            let project: String = try self.project(rendering)
+            scope = self.scope(of: project)
+            let found = try await search(group, in: project, rendering, context)
+            issue = if let found { found } else { try await remembered(in: scope, notification, context) }
         } catch {
             throw error.prefixed("failed to look up existing issues: ")
         }
@@ -36,9 +39,11 @@ package struct Jira: Integration {
         let fields = try templates.fields(
             rendering, group: group, isUpdate: issue != nil, isVersion3: isVersion3)
         let response = try await save(fields, in: issue, rendering, context)
-        guard let issue else { return Receipt(keep: JiraIssue.created(response).map(Self.kept)) }
+        guard let issue else {
+            return Receipt(keep: JiraIssue.created(response).map { Self.kept($0, in: scope) })
+        }
         try await move(issue, notification, context)
-        return Receipt(keep: issue.key.isEmpty ? nil : Self.kept(issue.key))
+        return Receipt(keep: issue.key.isEmpty ? nil : Self.kept(issue.key, in: scope))
     }
 
     /// Creates or updates an issue. Fields that Jira rejects are left out, such as one that is not on the
@@ -79,25 +84,44 @@ package struct Jira: Integration {
 
     /// The name under which the notification log stores the issue's key.
     private static let issueKey = "jiraIssue"
+    /// The name under which it stores the key's scope. Releases before 0.13.0 store the key alone.
+    private static let scopeKey: String = "jiraIssueScope"
 
-    private static func kept(_ key: String) -> [LogEntry.ReceiverPair] {
-        [LogEntry.ReceiverPair(key: issueKey, value: .text(key))]
+    private static func kept(_ key: String, in scope: String) -> [LogEntry.ReceiverPair] {
+        [
+            LogEntry.ReceiverPair(key: issueKey, value: .text(key)),
+            LogEntry.ReceiverPair(key: scopeKey, value: .text(scope)),
+        ]
     }
 
-    /// Returns the issue of the group's last notification, or nil if there is none or it is closed.
-    /// - Throws: The error of the request to Jira.
+    /// Returns a hash of `api_url` and the project. On another site, the same key is somebody else's issue.
+    /// The URL's credentials are left out, because a new password does not make it another site.
+    private func scope(of project: String) -> String {
+        var site: GoURL? = section.apiURL?.joined("").url
+        site?.user = nil
+        return Hex.encode(Array(Digest.sha256("\(site?.description ?? "")\n\(project)").prefix(16)))
+    }
+
+    /// Returns the issue of the group's last notification, or nil if there is none, it is in another scope,
+    /// it is closed, or Jira does not show it. The group's label is not required, because some projects
+    /// reject labels.
+    /// - Throws: The transport error, or the error of a status that is retried.
     private func remembered(
-        _ notification: Notification, _ context: IntegrationContext
+        in scope: String, _ notification: Notification, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> JiraIssue? {
-        guard
-            case .text(let key)? = notification.receiverValues.first(where: { $0.key == Self.issueKey })?
-                .value
+        guard let key = notification.storedString(Self.issueKey),
+            notification.storedString(Self.scopeKey) ?? scope == scope
         else { return nil }
         let url = url("issue/\(key)") + "?fields=status,resolution"
         let response = try await send("GET", url, [], notification, context)
-        // It was deleted, or moved to where this user cannot see it.
-        if [403, 404, 410].contains(response.status) { return nil }
-        _ = try Self.body(of: response)
+        do throws(DeliveryFailure) {
+            try StatusRule.check(response)
+        } catch {
+            if error.mayRetry || error.reason == .rateLimited { throw error }
+            // The issue may be deleted, or the token may lack the scopes for this request, which Alertmanager
+            // never sends. Failing would block the group's issues for good.
+            return nil
+        }
         // A response that cannot be read still shows that the issue exists.
         let json = (try? JSONValue(parsing: response.body)) ?? .null
         let issue = JiraIssue(json, key: key)
@@ -109,15 +133,17 @@ package struct Jira: Integration {
 
     // MARK: The search
 
-    private func search(
-        _ group: String, _ rendering: Rendering, _ context: IntegrationContext
-    ) async throws(DeliveryFailure) -> JiraIssue? {
-        let project: String
+    private func project(_ rendering: Rendering) throws(DeliveryFailure) -> String {
         do throws(DeliveryFailure) {
-            project = try rendering.text(templates.project)
+            return try rendering.text(templates.project)
         } catch {
             throw error.prefixed("invalid project template or value: ")
         }
+    }
+
+    private func search(
+        _ group: String, in project: String, _ rendering: Rendering, _ context: IntegrationContext
+    ) async throws(DeliveryFailure) -> JiraIssue? {
         var body = JSONObject()
         body.texts("fields", ["status"])
         body.text("jql", query(project, group, isFiring: rendering.notification.isFiring))
