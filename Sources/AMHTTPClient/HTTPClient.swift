@@ -125,7 +125,7 @@ package final class HTTPClient: Sendable {
     ) async throws(TransportFailure) -> String {
         try await tokens.authorization(
             options, userAgent: userAgent, timeoutMilliseconds: timeoutMilliseconds
-        ) { (tokenRequest) throws(TransportFailure) in try await perform(tokenRequest) }
+        ) { (tokenRequest) throws(TransportFailure) in try await self.perform(tokenRequest) }
     }
 
     /// Forgets a token that was rejected, so that the next request fetches a new one.

@@ -39,7 +39,8 @@ struct ForbiddenAPI: Sendable {
             name: "Tasks",
             instead: "an effect that the engine returns; only the senders of requests start tasks",
             except: [
-                "Sources/AMServer/Buttons/", "Sources/AMServer/Delivery/NotificationSender.swift",
+                "Sources/AMHTTPClient/OAuth2/TokenCache.swift", "Sources/AMServer/Buttons/",
+                "Sources/AMServer/Delivery/NotificationSender.swift",
                 "Sources/AMServer/Delivery/StatusInquiries.swift",
                 "Sources/AMServer/Events/WebhookEventOutput.swift", "Sources/amtool/Main.swift", "Tests/",
             ]

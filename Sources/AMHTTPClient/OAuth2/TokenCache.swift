@@ -6,6 +6,9 @@ import Synchronization
 
 /// Fetches tokens and keeps them until they expire. Requests that need the same token at the same time share
 /// one fetch.
+///
+/// A fetch may outlive the request that began it, so that a later attempt gets the token of an endpoint that
+/// is slower than each attempt.
 final class TokenCache: Sendable {
     /// Sends a request that needs no token.
     typealias Send = @Sendable (OutgoingRequest) async throws(TransportFailure) -> IncomingResponse
@@ -18,8 +21,11 @@ final class TokenCache: Sendable {
         var end: UInt64?
     }
 
+    /// A fetch's outcome: the value of the Authorization header.
+    private typealias Fetch = Promise<Result<String, TransportFailure>>
+
     private enum State {
-        case fetching(Promise<Void>)
+        case fetching(Fetch)
         case kept(CachedToken)
     }
 
@@ -34,13 +40,13 @@ final class TokenCache: Sendable {
         /// Whether an endpoint expects a client's credentials in a header or in the body. That may differ
         /// between the clients of one endpoint. Source: RFC 7591 §2.
         var styles: [Registration: TokenForm.Style] = [:]
-        /// Increases whenever all tokens are forgotten, so that a fetch that began earlier does not cache its
-        /// token.
-        var generation = 0
     }
 
     private let storage = Mutex(Storage())
     private let files: SecretFiles
+    /// How long after its start a fetch may go on without the request that began it. Later requests wait for
+    /// it, so one that hangs must end.
+    private let backgroundLimit: GoDuration
 
     /// A token is not used in the last `margin` seconds of its lifetime, because it must still be valid when
     /// it arrives.
@@ -50,19 +56,14 @@ final class TokenCache: Sendable {
     /// The maximum size of a response that is read.
     private static let maximumBytes = 1 << 20
 
-    init(files: SecretFiles = SecretFiles()) { self.files = files }
-
-    /// Forgets all tokens, and where each client sends its credentials. Called at a reload.
-    func forget() {
-        storage.withLock { storage in
-            storage.generation += 1
-            storage.styles = [:]
-            // The order does not matter: each entry is checked by itself.
-            for (options, state) in storage.states {
-                if case .kept = state { storage.states[options] = nil }
-            }
-        }
+    init(files: SecretFiles = SecretFiles(), backgroundLimit: GoDuration = .seconds(30)) {
+        self.files = files
+        self.backgroundLimit = backgroundLimit
     }
+
+    /// Forgets all tokens, the fetches in progress, and where each client sends its credentials. Called at a
+    /// reload.
+    func forget() { storage.withLock { $0 = Storage() } }
 
     func forget(_ authorization: String, of options: OAuth2Options) {
         storage.withLock { storage in
@@ -77,7 +78,7 @@ final class TokenCache: Sendable {
     ///   - userAgent: The user agent of the request that needs the token.
     ///   - send: Sends the token request.
     func authorization(
-        _ options: OAuth2Options, userAgent: String, timeoutMilliseconds: Int, send: Send
+        _ options: OAuth2Options, userAgent: String, timeoutMilliseconds: Int, send: @escaping Send
     ) async throws(TransportFailure) -> String {
         let limit = timeoutMilliseconds > 0 ? timeoutMilliseconds : Self.defaultTimeout
         let end = SystemClock.steady() + .milliseconds(Int64(limit))
@@ -86,33 +87,40 @@ final class TokenCache: Sendable {
             switch lookUp(for: options, secret) {
             case .kept(let kept): return kept
             case .wait(let fetch):
-                let isLate = await fetch.value(until: end) == nil
-                try Self.checkCancellation()
-                if isLate { throw TransportFailure(.timeout, "context deadline exceeded") }
-            case .fetch(let generation):
-                do throws(TransportFailure) {
-                    let tokenRequest = TokenRequest(
-                        options: options, secret: secret, userAgent: userAgent,
-                        deadline: UInt64(end.nanoseconds))
-                    let token = try await fetch(tokenRequest, send)
-                    completeFetch(options, token, secret, generation)
-                    return token.authorization
-                } catch {
-                    completeFetch(options, nil, secret, generation)
-                    throw error
+                // If another request's fetch fails, this request starts its own.
+                guard await fetch.value(until: end) != nil, !Task.isCancelled else {
+                    throw Self.interruption(of: options)
                 }
+            case .start(let fetch):
+                let backgroundEnd: SteadyTime = SystemClock.steady() + backgroundLimit
+                let tokenRequest = TokenRequest(
+                    options: options, secret: secret, userAgent: userAgent,
+                    deadline: UInt64(max(end, backgroundEnd).nanoseconds),
+                    callerDeadline: UInt64(end.nanoseconds))
+                let task: Task<Void, Never> = Tasks.start { await self.run(fetch, tokenRequest, send) }
+                if let outcome = await fetch.value(until: end) { return try outcome.get() }
+                // If this request was cancelled, the fetch's own deadline may be minutes away.
+                Tasks.start { if await fetch.value(until: backgroundEnd) == nil { task.cancel() } }
+                throw Self.interruption(of: options)
             }
         }
     }
 
-    private static func checkCancellation() throws(TransportFailure) {
-        if Task.isCancelled { throw TransportFailure(.cancelled, "context canceled") }
+    /// The failure of a request that has timed out or was cancelled while it waited for a fetch. It names the
+    /// token endpoint, so that the operator does not suspect the receiver.
+    private static func interruption(of options: OAuth2Options) -> TransportFailure {
+        let request: OutgoingRequest = OutgoingRequest(method: "POST", url: options.tokenURL)
+        let failure: TransportFailure =
+            Task.isCancelled
+            ? QueuedRequest.failure(of: request, .cancelled, "context canceled")
+            : QueuedRequest.failure(of: request, .timeout, "context deadline exceeded")
+        return shown(failure, for: request)
     }
 
     private enum TokenLookup {
         case kept(String)
-        case wait(Promise<Void>)
-        case fetch(generation: Int)
+        case wait(Fetch)
+        case start(Fetch)
     }
 
     private func lookUp(for options: OAuth2Options, _ secret: String) -> TokenLookup {
@@ -123,28 +131,32 @@ final class TokenCache: Sendable {
                 return .kept(kept.authorization)
             case .fetching(let fetch): return .wait(fetch)
             case .kept, nil:
-                storage.states[options] = .fetching(Promise())
-                return .fetch(generation: storage.generation)
+                let fetch: Fetch = Fetch()
+                storage.states[options] = .fetching(fetch)
+                return .start(fetch)
             }
         }
     }
 
-    /// Completes a fetch. The waiting tasks check the cache again; if the fetch failed, one of them retries.
-    private func completeFetch(
-        _ options: OAuth2Options, _ token: TokenResponse.Token?, _ secret: String, _ generation: Int
-    ) {
-        let fetch: Promise<Void>? = storage.withLock { storage in
-            guard case .fetching(let fetch) = storage.states[options] else { return nil }
-            storage.states[options] = nil
-            if let token, storage.generation == generation {
-                let left = token.lifetime.map { max(0, $0 - Self.margin) }
-                let end = left.map { SystemClock.uptime() &+ UInt64(min($0, 1 << 32)) &* 1_000_000_000 }
-                storage.states[options] = .kept(
-                    CachedToken(authorization: token.authorization, secret: secret, end: end))
-            }
-            return fetch
+    /// Fetches a token, caches it unless a reload came in between, and wakes the waiting requests.
+    private func run(_ pending: Fetch, _ tokenRequest: TokenRequest, _ send: Send) async {
+        let outcome: Result<TokenResponse.Token, TransportFailure>
+        do throws(TransportFailure) {
+            outcome = .success(try await fetch(tokenRequest, send))
+        } catch {
+            outcome = .failure(error)
         }
-        fetch?.fulfil(())
+        let options: OAuth2Options = tokenRequest.options
+        storage.withLock { storage in
+            guard case .fetching(let current) = storage.states[options], current === pending else { return }
+            storage.states[options] = nil
+            guard case .success(let token) = outcome else { return }
+            let left = token.lifetime.map { max(0, $0 - Self.margin) }
+            let end = left.map { SystemClock.uptime() &+ UInt64(min($0, 1 << 32)) &* 1_000_000_000 }
+            storage.states[options] = .kept(
+                CachedToken(authorization: token.authorization, secret: tokenRequest.secret, end: end))
+        }
+        pending.fulfil(outcome.map(\.authorization))
     }
 }
 
@@ -157,6 +169,8 @@ extension TokenCache {
         var userAgent: String
         /// The deadline of the fetch, in nanoseconds of the steady clock.
         var deadline: UInt64
+        /// The deadline of the request that began the fetch, which may be earlier.
+        var callerDeadline: UInt64
 
         /// Returns a redactor that hides the sent credentials, because an endpoint may echo them in its error
         /// response.
@@ -265,8 +279,8 @@ extension TokenCache {
     }
 
     /// Sends a token request. With `sharesProxy`, it first tries the receiver's proxy. If the token endpoint
-    /// cannot be reached that way, it tries again without a proxy. The first try gets only half of the time,
-    /// because a proxy may never respond for a host that it cannot reach.
+    /// cannot be reached that way, it tries again without a proxy. The first try gets only half of the
+    /// caller's time, because a proxy may never respond for a host that it cannot reach.
     private func sendToEndpoint(
         _ request: OutgoingRequest, _ tokenRequest: TokenRequest, _ send: Send
     ) async throws(TransportFailure) -> IncomingResponse {
@@ -274,7 +288,7 @@ extension TokenCache {
             return try await Self.sendCompletely(request, by: tokenRequest.deadline, send).get()
         }
         let now = SystemClock.uptime()
-        let half = now + (max(now, tokenRequest.deadline) - now) / 2
+        let half = now + (max(now, tokenRequest.callerDeadline) - now) / 2
         let outcome = await Self.sendCompletely(request, by: half, send)
         if Task.isCancelled || Self.isFromTokenEndpoint(outcome) { return try outcome.get() }
         var direct = request
