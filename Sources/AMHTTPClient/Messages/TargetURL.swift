@@ -1,13 +1,13 @@
 package import AMText
 
 /// The parts of a URL that are needed to send a request. They stay as the user wrote them, except that bytes
-/// which cannot be sent are escaped.
+/// which cannot be sent are escaped, and a non-ASCII host name is converted.
 package struct TargetURL: Sendable, Equatable {
     /// In lower case; empty for a relative reference.
     package var scheme = ""
     /// Nil if the URL has no `@`.
     package var user: GoURL.User?
-    /// As written, without the brackets of an IPv6 address.
+    /// As written or in its `xn--` form, without the brackets of an IPv6 address.
     package var host = ""
     /// As written; empty if there is none.
     package var port = ""
@@ -37,16 +37,33 @@ package struct TargetURL: Sendable, Equatable {
         fragment = raw.fragment.map { URLEscape.encode($0) { $0 >= 0x20 && $0 != 0x7F } }
         // If the host gains or loses brackets, check it again, because other escapes are valid inside them.
         if hostHeader != url.host { _ = try GoURL(parsing: "//" + hostHeader) }
+        // If this fails, `hostObstacle` has the reason.
+        if case .success(let converted)? = convertedHost { host = converted }
     }
 
-    /// Go's error message if no request can be sent to this URL, otherwise nil.
+    /// The result of converting the host to ASCII, or nil if it is ASCII already or an IPv6 address.
+    private var convertedHost: Result<String, InternationalName.Failure>? {
+        guard host.utf8.contains(where: { $0 >= 0x80 || $0 == UInt8(ascii: "%") }),
+            !host.utf8.contains(UInt8(ascii: ":"))
+        else { return nil }
+        let name: String = URLEscape.decodePathSegment(host) ?? host
+        guard name.utf8.contains(where: { $0 >= 0x80 }) else { return nil }
+        return Result { () throws(InternationalName.Failure) in try InternationalName.ascii(name) }
+    }
+
+    /// Why the host has no ASCII form, or nil if it has one.
+    var hostObstacle: String? {
+        if case .failure(let failure)? = convertedHost { failure.text } else { nil }
+    }
+
+    /// The error message if no request can be sent to this URL, otherwise nil.
     package var obstacle: String? {
         guard scheme == "http" || scheme == "https" else {
             return "unsupported protocol scheme \"\(scheme)\""
         }
         if host.isEmpty { return "http: no Host in request URL" }
         if !port.isEmpty, UInt16(port) == nil { return "dial tcp: address \(port): invalid port" }
-        return nil
+        return hostObstacle
     }
 
     /// The port as written, or the default port of the scheme.

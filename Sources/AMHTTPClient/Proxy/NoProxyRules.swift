@@ -57,8 +57,11 @@ struct NoProxyRules: Sendable, Equatable {
         if host.isEmpty { return nil }
         if let address = IPAddress(host) { return .address(address, port: port) }
         if host.hasPrefix("*.") { host.removeFirst() }
-        if host.hasPrefix(".") { return .domain(suffix: host, alsoItself: false, port: port) }
-        return .domain(suffix: "." + host, alsoItself: true, port: port)
+        let alsoItself: Bool = !host.hasPrefix(".")
+        if !alsoItself { host.removeFirst() }
+        // The hosts of requests are ASCII, so a name that cannot be converted matches none.
+        guard let name = try? InternationalName.ascii(host) else { return nil }
+        return .domain(suffix: "." + name, alsoItself: alsoItself, port: port)
     }
 
     /// `host:port` or `[v6]:port`. Anything else, an IPv6 address included, is a host without a port.

@@ -47,7 +47,7 @@ package struct ProxyChoice: Sendable {
                 "refusing to use HTTP_PROXY value in CGI environment; see golang.org/s/cgihttpproxy")
         }
         if let exceptions, exceptions.excludes(host: url.host, port: url.effectivePort) { return .direct }
-        return .proxy(proxy)
+        return proxy.hostObstacle.map { .refused("invalid proxy address: " + $0) } ?? .proxy(proxy)
     }
 
     private static func first(of names: [String], in environment: [String: String]) -> String? {

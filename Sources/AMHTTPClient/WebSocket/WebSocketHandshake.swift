@@ -37,6 +37,7 @@ package struct WebSocketHandshake: Sendable {
         guard var target = try? TargetURL(parsing: url), ["ws", "wss"].contains(target.scheme),
             !target.host.isEmpty, target.port.isEmpty || UInt16(target.port) != nil
         else { throw TransportFailure(.setup, "invalid WebSocket URL") }
+        if let obstacle = target.hostObstacle { throw TransportFailure(.setup, obstacle) }
         target.scheme = target.scheme == "wss" ? "https" : "http"
         self.target = target
         key = Base64.standard.encode(nonce)

@@ -39,6 +39,8 @@ package struct IntegrationContext: Sendable {
         package var randomSource: @Sendable () -> UInt64
         /// Sleeps for a number of milliseconds. Returns early if the notification is cancelled.
         package var pause: @Sendable (Int) async -> Void
+        /// The home directory that the user database has for the server's user, or nil if it is not known.
+        package var userHome: @Sendable () async -> String? = { nil }
 
         package init(
             now: @escaping @Sendable () -> Timestamp, variable: @escaping @Sendable (String) -> String?,

@@ -46,6 +46,7 @@ extension IntegrationContext {
                     return generator.next()
                 },
                 pause: { await Tasks.sleep(for: .milliseconds(Int64($0))) }))
+        machine.userHome = { await UserDatabase.home() }
         self.ackBaseURL = ackBaseURL ?? externalURL
         localZone = zone
         reportTemplateFailure = { fallbacks.note($0, $1) }

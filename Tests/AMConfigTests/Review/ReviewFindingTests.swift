@@ -205,6 +205,10 @@ struct ReviewFindingTests {
         ("global: {smtp_auth_password: <secret>}", ["3:30 placeholder"]),
         ("global: {smtp_smarthost: 'mail\u{200B}:25'}", ["3:10 host-not-ascii", "3:26 hidden-character"]),
         (
+            "event_recorder: {kafka_outputs: [{name: k, topic: t, brokers: ['büro:9092']}]}",
+            ["3:64 host-not-ascii"]
+        ),
+        (
             "global: {http_config: {http_headers: {X-\u{410}b: {values: [a]}}}}",
             ["3:39 hidden-character"]
         ),

@@ -41,7 +41,7 @@ import Testing
             ("http://h:/?", "http://h/?"),
             ("http://h/#100%", "http://h/"),
             ("http://[fe80::1%25eth0]:9", "http://[fe80::1%25eth0]:9/"),
-            ("http://ä%C3%A4/", "http://ä%C3%A4/"),
+            ("http://ä%C3%A4/", "http://xn--4caa/"),
             ("http://\u{301}h/\u{301}?\u{301}", "http://\u{301}h/%CC%81?%CC%81"),
         ]
         #expect(try table.map { try TargetURL(parsing: $0.0).requested } == table.map(\.1))

@@ -81,33 +81,14 @@ struct UndeliverableConstantTests {
 
     @Test(
         arguments: [
-            ("webhook", "url: 'http://büro.test/'", "url"),
-            ("webhook", "url: 'http://b%C3%BCro.test/'", "url"),
-            ("webhook", "url: 'http://büro.test/{{ .Status }}'", "url"),
-            ("webhook", "url: 'http://h/', http_config: {proxy_url: 'http://büro.test'}", "proxy_url"),
-            (
-                "webhook",
-                "url: 'http://h/', http_config: {oauth2: {client_id: i, token_url: 'http://büro.test'}}",
-                "token_url"
-            ),
-            ("discord", "webhook_url: 'https://告警.test/x'", "webhook_url"),
-            ("slack", "api_url: 'https://büro.test/x'", "api_url"),
-            ("ntfy", "server_url: 'https://büro.test', topic: t", "server_url"),
-            (
-                "matrix", "homeserver_url: 'https://büro.test', room_id: '!r', access_token: t",
-                "homeserver_url"
-            ),
             ("email", "to: a@b, from: a@b, smarthost: 'büro.test:25'", "smarthost"),
-            ("webhook", "url: 'http://xn--bro-hoa.test/büro?a=%20'", nil),
-            ("webhook", "url: 'http://h/', payload: {url: 'http://büro.test'}", nil),
-            ("pushover", "user_key: u, token: t, url: 'http://büro.test'", nil),
-            (
-                "slack",
-                "api_url: 'http://h/', icon_url: 'http://büro.test', actions: [{type: button, text: t, url: 'http://büro.test'}]",
-                nil
-            ),
+            ("email", "to: a@b, from: a@b, smarthost: 'xn--bro-hoa.test:25', hello: büro", nil),
+            ("webhook", "url: 'http://büro.test/'", nil),
+            ("webhook", "url: 'http://h/', http_config: {proxy_url: 'http://büro.test'}", nil),
+            ("slack", "api_url: 'https://büro.test/x'", nil),
+            ("webhook", "url: 'http://h/', payload: {global: {smtp_smarthost: 'büro.test:25'}}", nil),
         ] as [(String, String, String?)])
-    func `a host name outside ASCII is reported only if the server connects to it`(
+    func `a host name outside ASCII is reported only if it is not converted`(
         kind: String, entry: String, key: String?
     ) throws {
         #expect(try Self.findings(kind, entry) == (key.map { ["\($0) host-not-ascii"] } ?? []))
@@ -115,8 +96,8 @@ struct UndeliverableConstantTests {
 
     @Test func `a host name in global is reported once`() throws {
         let found = try Self.findings(
-            "slack", "channel: a}, {channel: b", global: "slack_api_url: 'http://büro/'")
-        #expect(found == ["slack_api_url host-not-ascii"])
+            "email", "to: a@b, from: a@b}, {to: b@b, from: a@b", global: "smtp_smarthost: 'büro:25'")
+        #expect(found == ["smtp_smarthost host-not-ascii"])
     }
 
     private static let awsFiles = [
@@ -130,6 +111,11 @@ struct UndeliverableConstantTests {
         source_profile = sso
         [profile instance]
         role_arn = r
+        credential_source = Ec2InstanceMetadata
+        [profile misspelled]
+        role_arn = r
+        credential_source = Ec2
+        [profile roleless]
         credential_source = Ec2InstanceMetadata
         [profile role]
         role_arn = r
@@ -146,7 +132,9 @@ struct UndeliverableConstantTests {
     @Test(
         arguments: [
             ("", [:], true), ("profile: sso", [:], true), ("profile: chained", [:], true),
-            ("profile: instance", [:], true), ("", ["AWS_PROFILE": "sso"], true),
+            ("profile: misspelled", [:], true), ("profile: roleless", [:], true),
+            ("", ["AWS_PROFILE": "sso"], true),
+            ("profile: instance", [:], false), ("", ["AWS_DEFAULT_PROFILE": "static"], false),
             ("profile: role", [:], false),
             ("profile: static", [:], false), ("profile: regional", [:], false),
             ("profile: sso, access_key: a, secret_key: s", [:], false),

@@ -38,7 +38,7 @@ import Testing
     /// - Returns: The key that signed the notification or else the failure, and the requests.
     private static func run(
         _ variables: [String: String], signing: String = "region: r", entry: String = "",
-        files: [String: String] = [:],
+        files: [String: String] = [:], userHome: String? = nil,
         change: @escaping @Sendable (OutgoingRequest) -> Outcome? = { _ in nil }
     ) async throws -> (signer: String, sent: [OutgoingRequest]) {
         let machine: [String: String] = [
@@ -48,7 +48,8 @@ import Testing
         ]
         let attempts = try Attempts(
             "sns", "{topic_arn: a, sigv4: {\(signing)}, \(entry)}", files: files,
-            variables: machine.merging(variables) { $1 }, service: { change($0) ?? response(to: $0) })
+            variables: machine.merging(variables) { $1 }, userHome: userHome,
+            service: { change($0) ?? response(to: $0) })
         let result: String = await attempts.attempt()
         guard result == "delivered" else { return (result, attempts.sent) }
         let authorization: String = attempts.sent.last?.headers["Authorization"] ?? ""
@@ -131,10 +132,113 @@ import Testing
         #expect(sent.compactMap { $0.headers["X-Aws-Ec2-Metadata-Token"] } == [])
     }
 
-    @Test func `a token request that times out is not followed by another request`() async throws {
-        let (signer, sent) = try await Self.run([:]) { _ in .failure(TransportFailure(.timeout, "late")) }
-        #expect(signer == "retry, contextDeadlineExceeded: \(Self.instanceFailed)late")
+    @Test(arguments: ["", "true"])
+    func `after a token request has timed out, version 1 is used unless it is disabled`(disabled: String)
+        async throws
+    {
+        let (signer, sent) = try await Self.run(["AWS_EC2_METADATA_V1_DISABLED": disabled]) { request in
+            request.method == "PUT" ? .failure(TransportFailure(.timeout, "late")) : nil
+        }
+        #expect(
+            signer
+                == (disabled.isEmpty
+                    ? "INSTANCE" : "retry, contextDeadlineExceeded: \(Self.instanceFailed)late"))
+        #expect(sent.map(\.method) == (disabled.isEmpty ? ["PUT", "GET", "GET", "POST"] : ["PUT"]))
+        #expect(sent.compactMap { $0.headers["X-Aws-Ec2-Metadata-Token"] } == [])
+    }
+
+    @Test func `if version 1 fails too, the error names the token request's timeout`() async throws {
+        let (signer, _) = try await Self.run([:]) { request in
+            request.method == "PUT" ? .failure(TransportFailure(.timeout, "late")) : Attempts.response(401)
+        }
+        let cause =
+            "the token request timed out, and a request without a token failed: unexpected status code 401"
+        #expect(signer == "retry, authError: \(Self.instanceFailed)\(cause)")
+    }
+
+    @Test func `a cancelled token request ends the attempt`() async throws {
+        let (signer, sent) = try await Self.run([:]) { _ in .failure(TransportFailure(.cancelled, "canceled"))
+        }
+        #expect(signer == "failed, contextCanceled: \(Self.instanceFailed)canceled")
         #expect(sent.count == 1)
+    }
+
+    /// Each row has settings of `sigv4` and variables with which STS is asked.
+    private static let roles: [(String, [String: String])] = [
+        ("role_arn: b", [:]), ("profile: role", [:]),
+        ("", ["AWS_WEB_IDENTITY_TOKEN_FILE": "/token", "AWS_ROLE_ARN": "b"]),
+    ]
+
+    @Test(arguments: roles.indices, [(400, "clientError"), (403, "authError")])
+    func `any rejection by STS is retried`(index: Int, rejection: (Int, String)) async throws {
+        let (signing, variables) = Self.roles[index]
+        let files = [
+            "/token": "jwt", "/config": "[profile role]\nrole_arn = b\nweb_identity_token_file = /token",
+        ]
+        let (signer, _) = try await Self.run(variables, signing: "region: r, \(signing)", files: files) {
+            request in
+            request.url.hasSuffix("/sts") ? Attempts.response(rejection.0, "<Message>no</Message>") : nil
+        }
+        let cause = "failed to get AWS credentials from STS: unexpected status code \(rejection.0): no"
+        #expect(signer == "retry, \(rejection.1): \(cause)")
+    }
+
+    private static func assumeRole(
+        from source: String, _ variables: [String: String]
+    ) async throws -> (signer: String, sent: [OutgoingRequest]) {
+        let file = "[profile team]\nrole_arn = b\nexternal_id = x\ncredential_source = \(source)"
+        return try await run(variables, signing: "region: r, profile: team", files: ["/config": file])
+    }
+
+    @Test(arguments: [
+        ("Environment", "ENV"), ("EcsContainer", "CONTAINER"), ("Ec2InstanceMetadata", "INSTANCE"),
+    ])
+    func `a profile's role is assumed with its credential_source`(source: String, key: String) async throws {
+        let all = Self.container.merging(["AWS_ACCESS_KEY_ID": "ENV", "AWS_SECRET_ACCESS_KEY": "s"]) { $1 }
+        let (signer, sent) = try await Self.assumeRole(from: source, all)
+        let request = try #require(sent.first { $0.url.hasSuffix("/sts") })
+        #expect(signer == "ROLE")
+        #expect(request.headers["Authorization"]?.contains("Credential=\(key)/") == true)
+        #expect(request.text.contains("ExternalId=x&RoleArn=b&"))
+    }
+
+    @Test(arguments: ["Environment", "EcsContainer", "Ec2InstanceMetadata"])
+    func `a credential_source that is not set up is named, and no other is used`(source: String) async throws
+    {
+        let disabled = String(source == "Ec2InstanceMetadata")
+        let (signer, sent) = try await Self.assumeRole(from: source, ["AWS_EC2_METADATA_DISABLED": disabled])
+        #expect(
+            signer.hasPrefix(
+                "retry, other: no AWS credentials found: the profile's credential_source is \(source), but "))
+        #expect(sent.isEmpty)
+    }
+
+    @Test(
+        arguments: [
+            (["AWS_DEFAULT_PROFILE": "a"], "A"), (["AWS_DEFAULT_PROFILE": "a", "AWS_PROFILE": "b"], "B"),
+            (["AWS_DEFAULT_PROFILE": "a", "AWS_PROFILE": ""], "A"),
+        ] as [([String: String], String)])
+    func `AWS_DEFAULT_PROFILE comes after AWS_PROFILE`(variables: [String: String], key: String) async throws
+    {
+        let profiles = ["a", "b"].map {
+            "[profile \($0)]\naws_access_key_id = \($0.uppercased())\naws_secret_access_key = s\n"
+        }
+        #expect(try await Self.run(variables, files: ["/config": profiles.joined()]).signer == key)
+    }
+
+    @Test(
+        arguments: [
+            ([:], "/user", "USER"), (["HOME": ""], "/user", "USER"),
+            (["HOME": "/other"], "/user", "INSTANCE"),
+            ([:], nil, "INSTANCE"),
+        ] as [([String: String], String?, String)])
+    func `without HOME, the files are in the home directory of the user database`(
+        variables: [String: String], home: String?, key: String
+    ) async throws {
+        let files = [
+            "/user/.aws/credentials": "[default]\naws_access_key_id = USER\naws_secret_access_key = s"
+        ]
+        #expect(try await Self.run(variables, files: files, userHome: home).signer == key)
     }
 
     @Test func `a profile of an unsupported kind is skipped, and named if the next source fails`()

@@ -23,6 +23,7 @@ final class Attempts: Sendable {
     private let kind: String
     private let files: [String: String]
     private let variables: [String: String]
+    private let userHome: String?
     private let state = Mutex(State())
     private let service: Service
 
@@ -31,7 +32,7 @@ final class Attempts: Sendable {
     ///   - entry: The entry of `KIND_configs`, as YAML on one line.
     init(
         _ kind: String, _ entry: String, files: [String: String] = [:], variables: [String: String] = [:],
-        service: @escaping Service = { _ in .success(IncomingResponse(status: 200)) }
+        userHome: String? = nil, service: @escaping Service = { _ in .success(IncomingResponse(status: 200)) }
     ) throws {
         let loader = ConfigurationLoader(
             catalogue: .known,
@@ -47,6 +48,7 @@ final class Attempts: Sendable {
         self.kind = kind
         self.files = files
         self.variables = variables
+        self.userHome = userHome
         self.service = service
     }
 
@@ -99,6 +101,7 @@ final class Attempts: Sendable {
                 now: { [self] in state.withLock { $0.now } }, variable: { [self] in variables[$0] },
                 randomSource: { 1500 },
                 pause: { [self] milliseconds in state.withLock { $0.pauses.append(milliseconds) } }))
+        context.machine.userHome = { [self] in userHome }
         context.reportTemplateFailure = { [self] _, failure in state.withLock { $0.failures.append(failure) }
         }
         return context

@@ -1,15 +1,24 @@
 internal import AMBytes
 internal import AMConfig
+internal import AMModel
 internal import AMText
 
 // Finds the credentials that sign requests: the configured ones, or the ones that Amazon's SDK would find.
 extension AWSAccess {
     /// Returns the credentials of the configured role, or else the base credentials.
-    /// - Throws: An error if there are no credentials or the role cannot be assumed.
+    /// - Throws: An error if there are no credentials or the role cannot be assumed. It may always be retried,
+    ///   because it is no verdict on the notification. For example, STS responds with 400 while it cannot
+    ///   reach an identity provider, and so does an agent while it does not know the container yet.
     func keys() async throws(DeliveryFailure) -> AWSKeys {
-        let own = try await ownKeys()
-        guard !signing.roleARN.isEmpty else { return own }
-        return try await keys(ofRole: signing.roleARN, externalID: signing.externalID, by: own)
+        do throws(DeliveryFailure) {
+            let own = try await ownKeys()
+            guard !signing.roleARN.isEmpty else { return own }
+            return try await keys(ofRole: signing.roleARN, externalID: signing.externalID, by: own)
+        } catch {
+            var failure: DeliveryFailure = error
+            if failure.reason != .contextCanceled { failure.mayRetry = true }
+            throw failure
+        }
     }
 
     /// Chooses one source from the settings alone, and reports its failure. Another source would have other
@@ -38,14 +47,9 @@ extension AWSAccess {
     /// The value of an environment variable, or an empty string if it is not set.
     func variable(_ name: String) -> String { context.machine.variable(name) ?? "" }
 
-    /// Reads a token file. A failure is retried, because the platform replaces such files while they are in
-    /// use.
+    /// Reads a token file.
     func token(in path: String, of source: String) async throws(DeliveryFailure) -> String {
-        do throws(DeliveryFailure) {
-            return try await context.secret(of: path, errorPrefix: "failed to read \(source) token: ")
-        } catch {
-            throw DeliveryFailure(error.text, mayRetry: true)
-        }
+        try await context.secret(of: path, errorPrefix: "failed to read \(source) token: ")
     }
 
     /// Where the search for credentials begins.
@@ -62,28 +66,52 @@ extension AWSAccess {
         if !signing.accessKey.isEmpty {
             return .keys(AWSKeys(accessKey: signing.accessKey, secretKey: signing.secretKey.revealed))
         }
-        func first(_ names: String...) -> String { names.compactMap(variable).first { !$0.isEmpty } ?? "" }
-        // A profile that only `AWS_PROFILE` names comes after the other variables.
+        // A profile that only the environment names comes after the other variables.
         guard signing.profile.isEmpty else { return .profile }
+        if let keys = keysOfEnvironment(variable) { return .keys(keys) }
+        let tokenFile: String = variable("AWS_WEB_IDENTITY_TOKEN_FILE") ?? ""
+        return tokenFile.isEmpty
+            ? .profile : .webIdentity(tokenFile: tokenFile, role: variable("AWS_ROLE_ARN") ?? "")
+    }
+
+    private static func keysOfEnvironment(_ variable: (String) -> String?) -> AWSKeys? {
+        func first(_ names: String...) -> String { names.compactMap(variable).first { !$0.isEmpty } ?? "" }
         let keys = AWSKeys(
             accessKey: first("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY"),
             secretKey: first("AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY"),
             sessionToken: first("AWS_SESSION_TOKEN"))
-        if !keys.accessKey.isEmpty, !keys.secretKey.isEmpty { return .keys(keys) }
-        let tokenFile = first("AWS_WEB_IDENTITY_TOKEN_FILE")
-        return tokenFile.isEmpty ? .profile : .webIdentity(tokenFile: tokenFile, role: first("AWS_ROLE_ARN"))
+        return keys.accessKey.isEmpty || keys.secretKey.isEmpty ? nil : keys
     }
 
     private func keysOfProfile() async throws(DeliveryFailure) -> AWSKeys? {
-        if let role = profile.role {
-            if let source = role.source {
-                return try await keys(ofRole: role.name, externalID: role.externalID, by: source)
-            }
-            if !role.tokenFile.isEmpty {
-                return try await keysOfWebIdentity(tokenFile: role.tokenFile, role: role.name)
-            }
+        guard let role = profile.role else { return profile.keys }
+        let own: AWSKeys
+        switch role.source {
+        case .keys(let keys): own = keys
+        case .machine(let source): own = try await keys(of: source)
+        case .webIdentity(let tokenFile):
+            return try await keysOfWebIdentity(tokenFile: tokenFile, role: role.name)
         }
-        return profile.keys
+        return try await keys(ofRole: role.name, externalID: role.externalID, by: own)
+    }
+
+    private func keys(of source: AWSProfile.MachineSource) async throws(DeliveryFailure) -> AWSKeys {
+        let cause: String
+        switch source {
+        case .environment:
+            if let keys = Self.keysOfEnvironment(context.machine.variable) { return keys }
+            cause = "AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY is not set"
+        case .container:
+            if let keys = try await keysOfContainer() { return keys }
+            cause =
+                "neither AWS_CONTAINER_CREDENTIALS_RELATIVE_URI nor AWS_CONTAINER_CREDENTIALS_FULL_URI is set"
+        case .instance:
+            if let keys = try await keysOfInstance() { return keys }
+            cause = "AWS_EC2_METADATA_DISABLED is true"
+        }
+        throw DeliveryFailure(
+            "no AWS credentials found: the profile's credential_source is \(source.rawValue), but \(cause)",
+            mayRetry: true)
     }
 
     // MARK: The token service
@@ -120,14 +148,18 @@ extension AWSAccess {
     }
 
     private func keys(_ form: AWSForm, by own: AWSKeys?) async throws(DeliveryFailure) -> AWSKeys {
-        let host = signing.usesFIPSEndpoint ? "sts-fips" : "sts"
         let url: GoURL
         do throws(URLError) {
-            url = try GoURL(parsing: Self.endpoint(host, "STS", region, context))
+            url = try GoURL(parsing: endpoint(of: "sts", requiresFIPS: signing.usesFIPSEndpoint))
         } catch {
             throw DeliveryFailure(error.text, mayRetry: true)
         }
-        let body = try await call(url, service: "sts", form, with: own)
+        let body: [UInt8]
+        do throws(DeliveryFailure) {
+            body = try await call(url, service: "sts", form, with: own)
+        } catch {
+            throw error.prefixed("failed to get AWS credentials from STS: ")
+        }
         func text(_ name: String) -> String { AWSResponse.text(of: name, in: body) ?? "" }
         let keys = AWSKeys(
             accessKey: text("AccessKeyId"), secretKey: text("SecretAccessKey"),

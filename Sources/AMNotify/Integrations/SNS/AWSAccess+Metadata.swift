@@ -14,7 +14,7 @@ extension AWSAccess {
     private static let tokenRejections: Set<Int> = [403, 404, 405]
 
     /// Returns the credentials of the container's role, or nil if the environment names no agent.
-    /// - Throws: The agent's failure, which may be retried.
+    /// - Throws: The agent's failure.
     /// Source: aws-sdk-go-v2 credentials/endpointcreds.
     func keysOfContainer() async throws(DeliveryFailure) -> AWSKeys? {
         let path: String = variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")
@@ -34,7 +34,7 @@ extension AWSAccess {
     }
 
     /// Returns the credentials of the instance's role, or nil if the environment disables the service.
-    /// - Throws: The service's failure, which may be retried.
+    /// - Throws: The service's failure.
     /// Source: AWS, "Use IMDSv2"; aws-sdk-go-v2 feature/ec2/imds.
     func keysOfInstance() async throws(DeliveryFailure) -> AWSKeys? {
         if variable("AWS_EC2_METADATA_DISABLED").lowercased() == "true" { return nil }
@@ -43,26 +43,35 @@ extension AWSAccess {
         // The credential helper of IAM Roles Anywhere prints its address with a final slash.
         while endpoint.hasSuffix("/") { endpoint.removeLast() }
         let roles: String = endpoint + "/latest/meta-data/iam/security-credentials/"
+        var prefix: String =
+            "no AWS credentials found: the instance metadata service, the last source, failed: "
         do throws(DeliveryFailure) {
-            let fields: [HTTPFields.Field] = try await sessionFields(endpoint)
+            let needsToken: Bool = isEnabled("ec2_metadata_v1_disabled")
+            var fields: [HTTPFields.Field] = []
+            do throws(DeliveryFailure) {
+                fields = try await sessionFields(endpoint, needsToken: needsToken)
+            } catch {
+                // With a hop limit of 1, the response with the token never reaches a container, but the
+                // responses of version 1 do.
+                guard error.reason == .contextDeadlineExceeded, !needsToken else { throw error }
+                prefix += "the token request timed out, and a request without a token failed: "
+            }
             let names: String = try Self.text(of: try await request("GET", roles, fields))
             guard let role = names.split(whereSeparator: \.isNewline).first else {
                 throw DeliveryFailure("the instance has no role", mayRetry: true)
             }
             return try Self.keys(in: try await request("GET", roles + role, fields))
         } catch {
-            throw error.prefixed(
-                "no AWS credentials found: the instance metadata service, the last source, failed: ")
+            throw error.prefixed(prefix)
         }
     }
 
     /// Returns the header with a session token, or no header if the service has only version 1.
-    private func sessionFields(_ endpoint: String) async throws(DeliveryFailure) -> [HTTPFields.Field] {
+    private func sessionFields(
+        _ endpoint: String, needsToken: Bool
+    ) async throws(DeliveryFailure) -> [HTTPFields.Field] {
         let lifetime = HTTPFields.Field("X-Aws-Ec2-Metadata-Token-Ttl-Seconds", "21600")
         let response: IncomingResponse = try await request("PUT", endpoint + "/latest/api/token", [lifetime])
-        let given: String = variable("AWS_EC2_METADATA_V1_DISABLED")
-        let needsToken: Bool =
-            (given.isEmpty ? profile["ec2_metadata_v1_disabled"] : given).lowercased() == "true"
         if Self.tokenRejections.contains(response.status), !needsToken { return [] }
         return [HTTPFields.Field("X-Aws-Ec2-Metadata-Token", try Self.text(of: response))]
     }
@@ -89,10 +98,9 @@ extension AWSAccess {
     }
 
     /// Returns the body of a successful response.
-    /// - Throws: An error with the status. Every status may be retried, because it is no verdict on the
-    ///   notification: an agent also responds with 400 or 404 while it does not know the container yet.
+    /// - Throws: An error with the status.
     private static func text(of response: IncomingResponse) throws(DeliveryFailure) -> String {
-        try StatusRule.check(response, details: "", alsoRetried: [response.status])
+        try StatusRule.check(response, details: "")
         return String(decoding: response.body, as: UTF8.self)
     }
 

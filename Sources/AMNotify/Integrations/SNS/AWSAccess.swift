@@ -48,25 +48,11 @@ struct AWSAccess: Sendable {
         self.region = region
     }
 
-    /// The URL of a service: from the environment, or else the usual one.
-    /// - Parameters:
-    ///   - host: The first part of the service's host name.
-    ///   - variable: The name of the service in environment variables.
-    static func endpoint(_ host: String, _ variable: String, _ region: String, _ context: IntegrationContext)
-        -> String
-    {
-        for name in ["AWS_ENDPOINT_URL_\(variable)", "AWS_ENDPOINT_URL"] {
-            if let given = context.machine.variable(name), !given.isEmpty { return given }
-        }
-        let domain = domains.first { region.hasPrefix($0.prefix) }?.domain ?? "amazonaws.com"
-        return "https://\(host).\(region).\(domain)/"
+    /// Whether a setting of the profile is true. Its variable, `AWS_` and the key in upper case, comes first.
+    func isEnabled(_ key: String) -> Bool {
+        let given: String = variable("AWS_" + key.uppercased())
+        return (given.isEmpty ? profile[key] : given).lowercased() == "true"
     }
-
-    /// The domains of regions that are not below `amazonaws.com`. Source: AWS SDKs, `partitions.json`.
-    private static let domains: [(prefix: String, domain: String)] = [
-        ("cn-", "amazonaws.com.cn"), ("eusc-", "amazonaws.eu"), ("us-iso-", "c2s.ic.gov"),
-        ("us-isob-", "sc2s.sgov.gov"), ("eu-isoe-", "cloud.adc-e.uk"), ("us-isof-", "csp.hci.ic.gov"),
-    ]
 
     /// Sends an action, repeatedly if necessary, and waits for the response.
     /// - Parameter keys: The credentials that sign the request, or nil to send it unsigned.

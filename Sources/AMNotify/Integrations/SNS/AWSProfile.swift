@@ -7,10 +7,21 @@ struct AWSProfile: Sendable {
     struct Role: Sendable {
         let name: String
         let externalID: String
-        /// The keys with which the role is assumed: those of `source_profile`, or nil if there are none.
-        let source: AWSKeys?
-        /// The path of a web identity token for assuming the role. May be empty.
-        let tokenFile: String
+        let source: RoleSource
+    }
+
+    /// What a role is assumed with.
+    enum RoleSource: Sendable {
+        case keys(AWSKeys)
+        case machine(MachineSource)
+        case webIdentity(tokenFile: String)
+    }
+
+    /// The values of `credential_source`.
+    enum MachineSource: String, Sendable {
+        case environment = "Environment"
+        case container = "EcsContainer"
+        case instance = "Ec2InstanceMetadata"
     }
 
     private let name: String
@@ -21,24 +32,28 @@ struct AWSProfile: Sendable {
     private static let maxLines = 10_000
 
     /// Files that cannot be read count as empty.
-    /// - Parameter name: The profile's name. If empty, `AWS_PROFILE` or else `default` is used.
+    /// - Parameter name: The profile's name. If empty, `AWS_PROFILE`, `AWS_DEFAULT_PROFILE` or `default` is used.
     /// - Throws: A retryable error if reading a file times out. Continuing could sign with the wrong
     ///   credentials.
     init(named name: String, _ context: IntegrationContext) async throws(DeliveryFailure) {
+        var home: String? = context.machine.variable("HOME")
+        if home?.isEmpty != false { home = await context.machine.userHome() }
+        let variable: (String) -> String? = { [home] in $0 == "HOME" ? home : context.machine.variable($0) }
         var contents: [String: [UInt8]] = [:]
-        for (path, _) in Self.files(context.machine.variable) {
+        for (path, _) in Self.files(variable) {
             switch await context.readFile(path) {
             case .success(let bytes): contents[path] = bytes
             case .failure(let failure):
                 if failure.isTimeout { throw DeliveryFailure(failure.text, mayRetry: true) }
             }
         }
-        self.init(named: name, variable: context.machine.variable) { contents[$0] }
+        self.init(named: name, variable: variable) { contents[$0] }
     }
 
     /// - Parameter read: Returns the contents of a file, or nil if it cannot be read.
     init(named name: String, variable: (String) -> String?, read: (String) -> [UInt8]?) {
-        self.name = [name, variable("AWS_PROFILE") ?? ""].first { !$0.isEmpty } ?? "default"
+        let names: [String] = [name] + ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].compactMap(variable)
+        self.name = names.first { !$0.isEmpty } ?? "default"
         let texts: [(String, Bool)] = Self.files(variable).compactMap { path, isConfig in
             read(path).map { (String(decoding: $0, as: UTF8.self), isConfig) }
         }
@@ -66,10 +81,14 @@ struct AWSProfile: Sendable {
     /// An error message if the profile has only a kind of credentials that AMServer does not support, such as
     /// SSO. Otherwise nil.
     var unsupportedCredentials: String? {
-        guard keys == nil, role?.source == nil, role?.tokenFile.isEmpty != false else { return nil }
+        guard keys == nil, role == nil else { return nil }
+        let source: String =
+            self["role_arn"].isEmpty
+            ? "a credential_source without role_arn"
+            : "the credential_source \(Quote.quote(self["credential_source"]))"
         let kinds = [
             ("sso_session", "SSO"), ("sso_start_url", "SSO"), ("credential_process", "credential_process"),
-            ("credential_source", "credential_source"), ("login_session", "login_session"),
+            ("credential_source", source), ("login_session", "login_session"),
             ("source_profile", "a source_profile without access keys"),
         ]
         return kinds.first { !self[$0.0].isEmpty }.map {
@@ -83,12 +102,21 @@ struct AWSProfile: Sendable {
     /// The keys of the profile itself.
     var keys: AWSKeys? { Self.keys(values) }
 
-    /// The role that the profile assumes.
+    /// The role that the profile assumes, or nil if it has none, or no supported source for it.
     var role: Role? {
-        guard let name = values["role_arn"], !name.isEmpty else { return nil }
-        return Role(
-            name: name, externalID: self["external_id"], source: Self.keys(source),
-            tokenFile: self["web_identity_token_file"])
+        guard let name = values["role_arn"], !name.isEmpty, let source = roleSource else { return nil }
+        return Role(name: name, externalID: self["external_id"], source: source)
+    }
+
+    /// Source: aws-sdk-go-v2 config/resolve_credentials.go resolveCredsFromProfile.
+    private var roleSource: RoleSource? {
+        if let keys = Self.keys(source) { return .keys(keys) }
+        if let machine = MachineSource(rawValue: self["credential_source"]) {
+            // As in the SDK, the profile's own keys come before its `credential_source`.
+            return keys.map(RoleSource.keys) ?? .machine(machine)
+        }
+        let tokenFile: String = self["web_identity_token_file"]
+        return tokenFile.isEmpty ? nil : .webIdentity(tokenFile: tokenFile)
     }
 
     private static func keys(_ values: [String: String]) -> AWSKeys? {

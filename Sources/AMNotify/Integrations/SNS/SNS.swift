@@ -45,7 +45,7 @@ package struct SNS: Integration {
         let id = Self.deduplicationID(notification)
         let (form, isFIFO) = try form(rendering, id: id)
         let access = try await AWSAccess(self, notification, context)
-        let url = try Self.url(address, access.region, context)
+        let url = try Self.url(address.isEmpty ? access.endpoint(of: "sns") : address)
         let keys = try await access.keys()
         var subjects: ArraySlice<String?> =
             subject.isEmpty ? [nil] : SNSSubject(rendering.title(subject, "subject")).forms[...]
@@ -63,13 +63,7 @@ package struct SNS: Integration {
         return Receipt(keep: isFIFO ? [LogEntry.ReceiverPair(key: Self.lastID, value: .text(id))] : nil)
     }
 
-    private static func url(
-        _ address: String, _ region: String, _ context: IntegrationContext
-    ) throws(DeliveryFailure) -> GoURL {
-        let text =
-            address.isEmpty
-            ? AWSAccess.endpoint("sns", "SNS", region, context)
-            : address
+    private static func url(_ text: String) throws(DeliveryFailure) -> GoURL {
         do throws(URLError) {
             var url = try GoURL(parsing: text)
             if url.path.isEmpty { url.setPath("/") }
