@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test(arguments: [1, 7])
-    func `the default mail leads with the summary, the descriptions and the links`(count: Int) throws {
+    func `the default mail leads with the common annotations and the links`(count: Int) throws {
         var notification = NotificationFixture.notification()
         notification.ackURL = "https://am/ack/t"
         notification.alerts = (1...count).map {
@@ -58,12 +58,12 @@ import Testing
         let page = try NotificationFixture().rendering(notification).text(
             Self.resources.html(#"{{ template "email.default.html" . }}"#))
         let parts = [
-            "Disk &lt;full&gt;</div>", "At h1.", #"href="https://am/ack/t""#, #"href="https://r/1""#,
+            "Disk &lt;full&gt;</div>", #"href="https://am/ack/t""#, #"href="https://r/1""#,
             "Labels",
         ]
         let positions = try parts.map { try #require(page.firstRange(of: $0), "\($0)").lowerBound }
         #expect(positions == positions.sorted())
-        #expect(page.contains("All 7 are listed below.") == (count == 7))
+        #expect(page[..<positions[1]].contains("At h") == (count == 1))
     }
 
     @Test func `a template that fails is a failure that is not retried`() {

@@ -117,24 +117,15 @@ enum DefaultEmailTemplate {
         {{ end }}
 
         {{ define "__email_lead" -}}
-        {{ $alerts := or .Alerts.Firing .Alerts.Resolved -}}
         {{ $summary := .CommonAnnotations.summary -}}
         {{ $details := or .CommonAnnotations.description .CommonAnnotations.message -}}
         {{ $repeated := \##(BuiltInTemplates.repeatedPageText) -}}
-        {{ $lines := list }}{{ with $details }}{{ $lines = list (trimSuffix $repeated .) }}{{ end -}}
-        {{ if not (and $summary $details) }}{{ range $i, $alert := $alerts }}{{ with .Annotations -}}
-        {{ $text := or (and (not $summary) .summary) (and (not $details) (or .description .message)) -}}
-        {{ if and $text (lt $i 5) }}{{ if $alert.Unconfirmed }}{{ $text = print "Unconfirmed: " $text }}{{ end -}}
-        {{ $lines = append $lines (trimSuffix $repeated $text) }}{{ end -}}
-        {{ end }}{{ end }}{{ end -}}
-        {{ if or $summary $lines -}}
+        {{ if or $summary $details -}}
         <tr>
         <td class="am-pad am-text" style="padding:20px 24px 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:15px;line-height:22px;color:#1f2328;word-break:break-word;">
         {{ with $summary }}<div style="font-size:18px;line-height:26px;font-weight:700;">{{ . }}</div>{{ end -}}
-        {{ range $lines }}<div style="margin:6px 0 0;">{{ $start := shorten 500 . }}{{ $start }}{{ if ne $start . }}…{{ end }}</div>{{ end -}}
-        {{ if and $lines (gt (len $alerts) 5) (not (and $summary $details)) -}}
-        <div class="am-dim" style="margin:6px 0 0;color:#59636e;">All {{ len $alerts }} are listed below.</div>
-        {{ end -}}
+        {{ with $details }}{{ $line := trimSuffix $repeated . }}{{ $start := shorten 500 $line -}}
+        <div style="margin:6px 0 0;">{{ $start }}{{ if ne $start $line }}…{{ end }}</div>{{ end -}}
         </td>
         </tr>
         {{ end -}}
