@@ -34,9 +34,7 @@ enum SlackResponse {
         } catch {
             throw unreadable(text, error.text)
         }
-        guard body.object != nil || body.isNull else { throw unreadable(text, "not a JSON object") }
-        guard body["ok"]?.bool == true else {
-            let error = body["error"]?.string ?? ""
+        if let error = error(in: body) {
             var failure = rejection(error)
             // Only these messages say which block is wrong.
             if error.hasPrefix("invalid_blocks"), let details = body["response_metadata"]?["messages"]?.array
@@ -49,6 +47,20 @@ enum SlackResponse {
         return Message(
             timestamp: timestamp, channel: body["channel"]?.string ?? "",
             isReply: body["message"]?["thread_ts"]?.string?.isEmpty == false)
+    }
+
+    /// The error that a JSON response reports, or nil if it reports none. Slack-compatible chats, such as
+    /// Rocket.Chat, post the message and respond without `ok`.
+    private static func error(in body: JSONValue) -> String? {
+        if body["ok"]?.bool == true { return nil }
+        let error: JSONValue = body["error"] ?? .null
+        let empty: [JSONValue] = [.null, .bool(false), .number("0"), .string(""), .array([]), .object([])]
+        let hasError: Bool = !empty.contains(error)
+        guard hasError || body["ok"]?.bool == false || body["success"]?.bool == false else { return nil }
+        if hasError, let text = error.string { return text }
+        var json: [UInt8] = []
+        body.append(to: &json)
+        return String(decoding: json, as: UTF8.self)
     }
 
     /// Whether a failure is permanent, for example because the message is deleted or too old, its thread is
