@@ -49,10 +49,9 @@ package struct CompiledTemplate: Sendable {
     /// - Throws: Go's error message; the output is discarded.
     package func render(
         _ data: TemplateValue, at moment: Timestamp, limits: RenderLimits = .standard,
-        attachment: AnyObject? = nil, filter: (any ElementFilter)? = nil
+        attachment: AnyObject? = nil
     ) throws(TemplateError) -> TemplateText {
-        let context = RenderContext(
-            data: data, now: moment, limits: limits, attachment: attachment, filter: filter)
+        let context = RenderContext(data: data, now: moment, limits: limits, attachment: attachment)
         return try render(data, within: context)
     }
 

@@ -17,7 +17,7 @@ import Testing
     private static let list = "'{{ range .Alerts }}{{ .Annotations.summary }} {{ .Labels.pod }};{{ end }}'"
     private static let hook = "webhook_url: 'http://h/'"
 
-    /// The kind, the entry, and whether the message counts the alerts that it leaves out.
+    /// The kind, the entry, and whether the message ends with the number of alerts.
     private static let services: [(String, String, Bool)] = [
         ("discord", "\(hook), message: \(list)", true),
         ("discord", "\(hook), message: \(list), content: \(list)", true),
@@ -46,7 +46,7 @@ import Testing
         (
             "sns", "topic_arn: t, sigv4: {region: r, access_key: a, secret_key: s}, message: \(list)", false
         ),
-        ("telegram", "bot_token: t, chat_id: 1, parse_mode: '', message: \(list)", false),
+        ("telegram", "bot_token: t, chat_id: 1, parse_mode: '', message: \(list)", true),
         ("victorops", "api_key: k, routing_key: r, api_url: 'http://h/', state_message: \(list)", true),
         ("webex", "room_id: r, http_config: {authorization: {credentials: c}}, message: \(list)", true),
         ("wechat", "corp_id: c, api_secret: s, api_url: 'http://h/', message: \(list)", true),
@@ -59,7 +59,7 @@ import Testing
         #expect(await attempts.attempt(Self.alerts, group: Self.labels) == "delivered", "\(kind)")
         guard isCounted, let request = attempts.sent.last else { return }
         let hasCount = (request.url.replacing("+", with: " ") + request.text).contains(
-            "more alerts are not shown")
+            "Truncated. 56 firing.")
         #expect(hasCount, "\(kind)")
     }
 

@@ -8,7 +8,7 @@ enum TeamsCard {
     /// 24,453, and a workflow responds with 202 before it posts the card, so a rejection would go unnoticed.
     static let maxRequestBytes = 24_000
 
-    /// A request whose text lists as many alerts as Teams accepts.
+    /// A request whose text is shortened to what Teams accepts.
     /// - Parameter body: Makes the request from a title and a text.
     static func fitting(
         _ rendering: Rendering, title: String, text: MessageTemplate, _ body: (String, String) -> [UInt8]

@@ -44,8 +44,7 @@ enum BuiltInTemplates {
         (.Annotations.Remove (stringSlice "description"))) .Annotations
         """#
 
-    /// The helper templates, such as `__subject`, that the integrations' default templates call. Headings collect
-    /// their facts before they print them, because in a shortened message a loop that prints sees only some alerts.
+    /// The helper templates, such as `__subject`, that the integrations' default templates call.
     private static let blocks = ##"""
         {{ define "__alertmanager" }}Alertmanager{{ end }}
         {{ define "__alertmanagerURL" -}}

@@ -6,13 +6,10 @@ internal import AMText
 struct PlainMessage {
     private let notification: Notification
     private let externalURL: String
-    private let listed: [NotifiedAlert]
 
-    /// - Parameter listed: The alerts to list, or nil to list all of them.
-    init(_ notification: Notification, externalURL: String, listed: [NotifiedAlert]? = nil) {
+    init(_ notification: Notification, externalURL: String) {
         self.notification = notification
         self.externalURL = externalURL
-        self.listed = listed ?? notification.alerts
     }
 
     /// The status and the values of the group labels, such as `[FIRING:2] DiskFull db1`. If there are no
@@ -34,8 +31,8 @@ struct PlainMessage {
     /// - Parameter error: The error of the template, or nil if its result was blank.
     func text(error: String?) -> String {
         var lines = [title, ""]
-        append("Alerts Firing", listed.filter { !$0.isResolved }, to: &lines)
-        append("Alerts Resolved", listed.filter(\.isResolved), to: &lines)
+        append("Alerts Firing", notification.alerts.filter { !$0.isResolved }, to: &lines)
+        append("Alerts Resolved", notification.alerts.filter(\.isResolved), to: &lines)
         lines.append("Alertmanager: \(externalURL)/#/\(linkedPage)")
         if let error { lines.append("The template of this message failed: \(error)") }
         return lines.joined(separator: "\n")
@@ -53,8 +50,10 @@ struct PlainMessage {
     }
 
     /// The text for a field that expects HTML.
-    static func asHTML(_ text: String) -> String {
-        var out = "<pre>"
+    static func asHTML(_ text: String) -> String { "<pre>" + escapingHTML(text) + "</pre>" }
+
+    static func escapingHTML(_ text: String) -> String {
+        var out = ""
         for scalar in text.unicodeScalars {
             switch scalar {
             case "&": out += "&amp;"
@@ -66,7 +65,7 @@ struct PlainMessage {
             default: out.unicodeScalars.append(scalar)
             }
         }
-        return out + "</pre>"
+        return out
     }
 
     private func append(_ heading: String, _ alerts: [NotifiedAlert], to lines: inout [String]) {

@@ -67,11 +67,8 @@ extension Rendering {
     }
 
     /// Returns the fallback `PlainMessage`, escaped for the template's field.
-    /// - Parameter listed: The alerts to list, or nil to list all of them.
-    func fallbackText(for template: MessageTemplate, error: String?, listed: [NotifiedAlert]? = nil) -> String
-    {
-        let facts = PlainMessage(notification, externalURL: context.externalURL, listed: listed).text(
-            error: error)
+    func fallbackText(for template: MessageTemplate, error: String?) -> String {
+        let facts = PlainMessage(notification, externalURL: context.externalURL).text(error: error)
         return template.engine == .html ? PlainMessage.asHTML(facts) : markup.escape(facts)
     }
 }

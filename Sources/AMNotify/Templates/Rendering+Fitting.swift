@@ -1,8 +1,9 @@
 internal import AMModel
+internal import AMTemplate
 internal import AMText
 
 extension Rendering {
-    /// A rendered text with as many alerts as the service accepts.
+    /// A rendered text, shortened if the service does not accept it.
     /// - Parameters:
     ///   - title: The rendered title. If it and the text are blank, a `PlainMessage` replaces the text.
     ///   - fits: Whether the service accepts a message with this text.
@@ -12,10 +13,10 @@ extension Rendering {
         let whole = factsIfBlank(message(template, field), of: template, beside: [title])
         if fits(whole) { return whole }
         warn("Truncated \(field)", [LogField("group_key", notification.groupKey)])
-        return shortened(whole, of: template, fits: fits).text
+        return shortened(whole, of: template, fits: fits)
     }
 
-    /// A rendered text with as many alerts as fit into `limit` Unicode scalars. Warns if it has to be cut.
+    /// A rendered text, shortened to `limit` Unicode scalars. Warns if it has to be cut.
     /// - Parameter fields: The log fields of the warning, to which `max_runes` is added. If nil, the group
     ///   key is logged.
     func cut(
@@ -24,7 +25,7 @@ extension Rendering {
     ) -> String {
         guard Truncate.runes(whole, limit).isCut else { return whole }
         _ = cut(whole, toRunes: limit, warning: warning, fields: fields)
-        return shortened(whole, of: template) { !Truncate.runes($0, limit).isCut }.text
+        return shortened(whole, of: template) { !Truncate.runes($0, limit).isCut }
     }
 
     /// A copy for rendering the same message again, which does not repeat its warnings and template failures.
@@ -37,60 +38,57 @@ extension Rendering {
 
     /// A rendered template, shortened unless `fits` accepts it. Logs no warning.
     func fitted(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool) -> String {
-        fits(whole) ? whole : shortened(whole, of: template, fits: fits).text
+        fits(whole) ? whole : shortened(whole, of: template, fits: fits)
     }
 
-    /// Renders the template again with as many alerts in its lists as fit, and appends a remark such as "3 more
-    /// alerts are not shown". Everything else, such as counts and conditions, still covers all alerts.
-    /// - Parameter whole: The text with all alerts.
-    /// - Returns: The text, and whether it had to be truncated, which can break its markup. That happens if even
-    ///   one alert is too long, or if omitting alerts does not help.
-    func shortened(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool)
-        -> (text: String, isCut: Bool)
-    {
-        let count = notification.alerts.count
-        guard count > 1 else { return (Self.cut(whole, before: "", fits: fits), true) }
-        func ending(_ draft: MessageDrafts.Draft) -> String {
-            remark(leftOut: count - (draft.listed ?? count))
-        }
-        func finished(_ draft: MessageDrafts.Draft) -> (text: String, isCut: Bool) {
-            let text = draft.text + ending(draft)
-            return fits(text)
-                ? (text, false) : (Self.cut(draft.text, before: ending(draft), fits: fits), true)
-        }
-        let drafts = MessageDrafts(of: template, by: self)
-        let one = drafts.shortest()
-        if one.text == whole { return (Self.cut(whole, before: "", fits: fits), true) }
-        guard one.listed != nil, fits(one.text + ending(one)) else { return finished(one) }
-
-        // Each draft walks the whole group, so start where the search would end if all alerts were equally long.
-        let growth = max(0, whole.utf8.count - one.text.utf8.count)
-        let guess = Self.largest(in: 1..<count, near: 1) { admitted in
-            let length = one.text.utf8.count + growth * (admitted - 1) / (count - 1)
-            return fits(String(decoding: whole.utf8.prefix(length), as: UTF8.self) + ending(one))
-        }
-        var best = one
-        let admitted = Self.largest(in: 1..<count, near: guess) { admitted in
-            let draft = drafts.draft(admitting: admitted, from: one.source)
-            guard fits(draft.text + ending(draft)) else { return false }
-            best = draft
-            return true
-        }
-        // If the first alert that the template lists is too long, its beginning says more than an empty list.
-        return finished(best.listed == 0 ? drafts.draft(admitting: admitted + 1, from: one.source) : best)
+    /// Shortens a template's text that is too long. A fixed text lists no alerts, so it gets no remark.
+    func shortened(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool) -> String {
+        template.compiled == nil
+            ? Self.cut(whole, fits: fits) : shortened(whole, isHTML: template.engine == .html, fits: fits)
     }
 
-    private func remark(leftOut count: Int) -> String {
-        switch count {
-        case 0: ""
-        case 1: markup.escape("\n\n1 more alert is not shown.")
-        default: markup.escape("\n\n\(count) more alerts are not shown.")
+    /// Returns as much of the text's beginning as fits, followed by an `AlertsRemark`. The template is not
+    /// rendered again with fewer alerts, because its headings and counts could then be false.
+    func shortened(_ whole: String, isHTML: Bool, fits: (String) -> Bool) -> String {
+        let (text, remark) = (MarkedUpText(whole, markup: markup, isHTML: isHTML), AlertsRemark(notification))
+        func message(hasLink: Bool) -> String {
+            let versions: [String] = remark.versions(hasLink: hasLink).map {
+                ("… Truncated. " + $0).trimmingWhiteSpace()
+            }
+            let ending: String = longest(of: versions, isHTML: isHTML, fits: fits) ?? "…"
+            func joined(_ length: Int) -> String {
+                [text.beginning(atMost: length), ending].filter { !$0.isEmpty }.joined(separator: "\n\n")
+            }
+            return joined(Self.largest(in: 0..<text.length, near: 1_000) { fits(joined($0)) })
         }
+        let short: String = message(hasLink: false)
+        return notification.isAckLinkLost(from: whole, in: short) ? message(hasLink: true) : short
     }
 
-    /// Returns the longest prefix of `text` that fits when an ellipsis and `remark` are appended.
-    static func cut(_ text: String, before remark: String, fits: (String) -> Bool) -> String {
-        func beginning(_ length: Int) -> String { String(text.unicodeScalars.prefix(length)) + "…" + remark }
+    /// For a service that may show only the first `limit` bytes: puts an `AlertsRemark` before a longer text.
+    func withRemarkFirst(_ whole: String, ifOver limit: Int) -> String {
+        guard whole.utf8.count > limit else { return whole }
+        let remark = AlertsRemark(notification)
+        func message(hasLink: Bool) -> String {
+            let lead: String? = longest(of: remark.versions(hasLink: hasLink), isHTML: false) {
+                $0.utf8.count <= limit
+            }
+            return [lead ?? "", whole].filter { !$0.isEmpty }.joined(separator: "\n\n")
+        }
+        let text: String = message(hasLink: false)
+        let shown: String = String(decoding: text.utf8.prefix(limit), as: UTF8.self)
+        return notification.isAckLinkLost(from: whole, in: shown) ? message(hasLink: true) : text
+    }
+
+    /// The first version of a remark that takes at most a third of the limit when it is escaped.
+    private func longest(of versions: [String], isHTML: Bool, fits: (String) -> Bool) -> String? {
+        versions.map { isHTML ? PlainMessage.escapingHTML($0) : markup.escape($0) }
+            .first { fits(String(repeating: $0, count: 3)) }
+    }
+
+    /// Returns the longest prefix of `text` that fits when an ellipsis is appended.
+    static func cut(_ text: String, fits: (String) -> Bool) -> String {
+        func beginning(_ length: Int) -> String { String(text.unicodeScalars.prefix(length)) + "…" }
         return beginning(largest(in: 0..<min(text.utf8.count, 1 << 20), near: 1_000) { fits(beginning($0)) })
     }
 

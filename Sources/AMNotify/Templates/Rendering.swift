@@ -35,11 +35,6 @@ package struct Rendering: Sendable {
         try raw(template).string
     }
 
-    /// Renders a template like `text`, but with only the admitted alerts in its lists.
-    func text(_ template: MessageTemplate, filter: AlertFilter) throws(DeliveryFailure) -> String {
-        try raw(template, filter: filter).string
-    }
-
     /// Renders a template like `text`, but keeps invalid UTF-8 unchanged.
     /// - Throws: The same errors as `text`.
     package func bytes(_ template: MessageTemplate) throws(DeliveryFailure) -> [UInt8] {
@@ -53,21 +48,17 @@ package struct Rendering: Sendable {
         return copy
     }
 
-    private func raw(_ template: MessageTemplate, filter: AlertFilter? = nil) throws(DeliveryFailure)
-        -> TemplateText
-    {
-        let result = try executed(template, filter: filter)
+    private func raw(_ template: MessageTemplate) throws(DeliveryFailure) -> TemplateText {
+        let result = try executed(template)
         if template.isSecret { context.recordSecret(result.string) }
         return result
     }
 
-    private func executed(_ template: MessageTemplate, filter: AlertFilter?) throws(DeliveryFailure)
-        -> TemplateText
-    {
+    private func executed(_ template: MessageTemplate) throws(DeliveryFailure) -> TemplateText {
         guard let compiled = template.compiled else { return TemplateText(template.source) }
         do throws(TemplateError) {
             return try compiled.render(
-                .pointer(data), at: notification.flushedAt, attachment: MarkupScope(markup), filter: filter)
+                .pointer(data), at: notification.flushedAt, attachment: MarkupScope(markup))
         } catch {
             throw DeliveryFailure(error.message, mayRetry: false)
         }

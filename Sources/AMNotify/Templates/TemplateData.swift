@@ -22,7 +22,6 @@ package final class TemplateData: TemplateObject {
             TemplateField("routeLabelsRendered", json: nil),
         ], methods: methods)
 
-    private static let alertsIndex = 2
     private static let commonLabelsIndex = 5
     private static let commonAnnotationsIndex = 6
     private static let routeLabelsIndex = 7
@@ -47,11 +46,6 @@ package final class TemplateData: TemplateObject {
     package var type: TemplateType { Self.type }
 
     package func field(_ index: Int) -> TemplateValue { common[index]?.value ?? fields[index] }
-
-    /// The elements of `.Alerts`.
-    var alerts: [TemplateValue] {
-        if case .list(let list) = fields[Self.alertsIndex] { list.elements } else { [] }
-    }
 
     /// A copy whose `.Summary` is shortened for an SMS.
     func forSMS(hasBareValues: Bool) -> TemplateData {

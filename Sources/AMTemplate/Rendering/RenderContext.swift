@@ -32,8 +32,6 @@ package final class RenderContext {
     package let data: TemplateValue
     /// Extra state that the caller passes to its own template functions. This module does not use it.
     package let attachment: AnyObject?
-    /// Shortens the lists that loops print, or nil to print them whole.
-    let filter: (any ElementFilter)?
     /// Whether a missing field evaluates to the empty string, which then behaves like an empty map or list.
     /// This is for the templates of inbound webhooks; notification templates follow Go's rules instead.
     let isMissingEmpty: Bool
@@ -54,14 +52,13 @@ package final class RenderContext {
 
     package init(
         data: TemplateValue, now: Timestamp, limits: RenderLimits,
-        attachment: AnyObject? = nil, filter: (any ElementFilter)? = nil, isMissingEmpty: Bool = false
+        attachment: AnyObject? = nil, isMissingEmpty: Bool = false
     ) {
         self.now = now
         self.data = data
         self.limits = limits
         stringBytesLeft = limits.texts
         self.attachment = attachment
-        self.filter = filter
         self.isMissingEmpty = isMissingEmpty
     }
 }

@@ -24,8 +24,6 @@ struct TemplateCompiler {
     private var loops: [OpenLoop] = []
     /// The number of enclosing constructs that may skip the current code: `and`, `or` and method arguments.
     private var conditionalDepth = 0
-    /// The number of nodes so far that can print more than white space.
-    private var printingNodes: Int = 0
 
     private init(functions: FunctionTable) { self.functions = functions }
 
@@ -114,16 +112,12 @@ extension TemplateCompiler {
         switch node {
         case .text(let node):
             if node.text.isEmpty { return }
-            if !node.text.string.unicodeScalars.allSatisfy({ $0.properties.isWhitespace }) {
-                printingNodes += 1
-            }
             let start = Int32(literals.count)
             node.text.append(to: &literals)
             emit(.text(start, Int32(literals.count)))
         case .action(let node):
             pipeline(node.pipeline, isUnwrapped: false)
             if node.pipeline.declarations.isEmpty {
-                printingNodes += 1
                 let action = site(node.position, .action(node))
                 if node.pipeline.isField, case .dotFields(let chain, let site) = code[code.count - 1] {
                     // Fast path for `{{.Field}}`, the most frequent action: one instruction that does not use
@@ -140,7 +134,6 @@ extension TemplateCompiler {
             if node.kind == .range { range(node) } else { choice(node) }
             scope.removeSubrange(variables...)
         case .call(let node):
-            printingNodes += 1
             let callee = Self.add(node.name, to: &tables.callees)
             emit(.lookUp(callee: callee, site: site(node.position, .call(node))))
             if let argument = node.pipeline {
@@ -192,9 +185,7 @@ extension TemplateCompiler {
         let body = here
         loops.append(OpenLoop())
         let scoped = scope.count
-        let printingBefore = printingNodes
         list(node.list)
-        tables.loops[Int(loop)].canPrint = printingNodes > printingBefore
         scope.removeSubrange(scoped...)
         let open = loops.removeLast()
         for address in open.continues { code[address] = .continueLoop(here) }

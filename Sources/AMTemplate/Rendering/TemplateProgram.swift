@@ -108,9 +108,6 @@ final class TemplateProgram: Sendable {
         let variables: Variables
         /// Whether the loop assigns to existing variables (`=`) instead of declaring new ones (`:=`).
         let isAssignment: Bool
-        /// Whether the body contains, at any depth, a printing action, a template call, or text other than
-        /// white space. Only such a loop is shortened by an `ElementFilter`.
-        var canPrint: Bool = false
     }
 
     /// A node that error messages can refer to.

@@ -12,12 +12,7 @@ extension TemplateRenderer {
         switch value {
         case .list(let value):
             list = value.elements
-            if let filter = context.filter, !list.isEmpty {
-                if shape.canPrint { list = admitted(list, by: filter) }
-                (elements, count) = (shape.canPrint ? .filteredList : .unfilteredList, list.count)
-            } else {
-                (elements, count) = (.list, list.count)
-            }
+            (elements, count) = (.list, list.count)
         case .map(let value):
             entries = value.entries
             (elements, count) = (.map, entries.count)
@@ -43,8 +38,7 @@ extension TemplateRenderer {
             default: break
             }
         }
-        // A list that only the filter has emptied does not run the loop's `else`.
-        if count == 0, !elements.isFiltered {
+        if count == 0 {
             counter = Int(target)
         } else {
             loops.append(
@@ -55,25 +49,9 @@ extension TemplateRenderer {
         }
     }
 
-    private mutating func admitted(_ list: [TemplateValue], by filter: any ElementFilter) -> [TemplateValue] {
-        // Omitted elements run no instruction, so nested loops could otherwise work far beyond the limit.
-        steps -= list.count
-        let admitted = list.filter { !filter.omits($0) }
-        if admitted.count < list.count { filter.didShortenLoop() }
-        return admitted
-    }
-
-    /// Ends an iteration. If its element is omitted, removes the white space that it wrote, because the
-    /// indentation of a counting loop alone can fill a message.
-    @inline(always)
-    mutating func discardOmittedOutput() {
-        if let start = loops[loops.count - 1].discardsFrom, start < out.count { out.removeSubrange(start...) }
-    }
-
     mutating func nextElement(
         _ shape: TemplateProgram.Loop, _ target: Int32
     ) throws(TemplateError) {
-        discardOmittedOutput()
         let last = loops.count - 1
         let index = loops[last].next
         guard index < loops[last].count else {
@@ -83,12 +61,6 @@ extension TemplateRenderer {
         loops[last].next = index + 1
         switch loops[last].elements {
         case .list: dot = Boxed(value: loops[last].list[index], isBoxed: loops[last].isBoxed)
-        case .filteredList:
-            dot = Boxed(value: loops[last].list[index], isBoxed: loops[last].isBoxed)
-            context.filter?.didReceive(dot.value)
-        case .unfilteredList:
-            dot = Boxed(value: loops[last].list[index], isBoxed: loops[last].isBoxed)
-            loops[last].discardsFrom = context.filter?.omits(dot.value) == true ? out.count : nil
         case .map: dot = Boxed(value: loops[last].entries[index].value, isBoxed: loops[last].isBoxed)
         case .signed(let type): dot = Boxed(value: .int(Int64(index), type))
         case .unsigned(let type): dot = Boxed(value: .uint(UInt64(index), type))

@@ -35,16 +35,10 @@ struct TemplateRenderer {
         enum Elements {
             /// The elements of a list.
             case list
-            /// The elements of a list that the context's filter admits.
-            case filteredList
-            /// All elements of a list, in a loop that cannot print while the context has a filter.
-            case unfilteredList
             /// The keys and elements of a map.
             case map
             case signed(TemplateType)
             case unsigned(TemplateType)
-
-            var isFiltered: Bool { if case .filteredList = self { true } else { false } }
         }
 
         let elements: Elements
@@ -56,8 +50,6 @@ struct TemplateRenderer {
         var next = 0
         let dot: Boxed
         let withs: Int
-        /// The length of the output before this iteration, if the filter omits its element.
-        var discardsFrom: Int?
     }
 
     let image: LinkedTemplates
@@ -77,7 +69,7 @@ struct TemplateRenderer {
     var site: Int32 = -1
     /// The remaining steps. The count is written back to the context before each function call.
     var steps: Int
-    var out: [UInt8] = []
+    private var out: [UInt8] = []
 
     private init(_ image: LinkedTemplates, _ data: TemplateValue, _ context: RenderContext) {
         self.image = image
@@ -205,7 +197,6 @@ extension TemplateRenderer {
                 counter = Int(target)
             case .breakLoop(let target):
                 leaveWiths()
-                discardOmittedOutput()
                 dot = loops.removeLast().dot
                 counter = Int(target)
             case .lookUp(let callee, let site): try lookUp(callee, site)

@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test(arguments: MockChat.chats + ["wecom text"], ["<Restarted> & failed", "容器反复重启，请立即检查"])
-    func `a long message lists whole alerts, and keeps title and mentions`(name: String, filler: String)
+    func `a long message counts its alerts, and keeps title and mentions`(name: String, filler: String)
         async throws
     {
         let kind = String(name.prefix { $0 != " " })
@@ -90,10 +90,9 @@ import Testing
         #expect(await chat.attempt { $0.alerts = alerts } == "delivered")
         let items = chat.text.split(separator: "\n").filter { $0.hasPrefix("- ") }
         #expect(!items.isEmpty)
-        #expect(items.last?.hasSuffix("pod=api-\(items.count)") == true)
-        #expect(chat.text.contains("api-\(items.count)\n\nLabels:"))
+        #expect(items.dropLast().last?.hasSuffix("pod=api-\(items.count - 1)") == true)
         let paragraphs = chat.text.split(separator: "\n\n").filter { !$0.contains("duty") }
-        #expect(paragraphs.last == "\(150 - items.count) more alerts are not shown.")
+        #expect(paragraphs.last?.hasPrefix("… Truncated. 150 firing. ") == true)
         #expect(chat.body.contains("[FIRING:150] A"))
         #expect(chat.body.contains("duty") == (kind != "ntfy"))
     }

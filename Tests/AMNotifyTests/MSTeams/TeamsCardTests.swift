@@ -24,7 +24,7 @@ import Testing
         return json["text"]?.string ?? card ?? ""
     }
 
-    @Test func `a card lists as many alerts as Teams accepts, firing ones first, and counts the others`()
+    @Test func `a card lists as many alerts as Teams accepts, and counts them all`()
         async throws
     {
         var faults: [String] = []
@@ -36,14 +36,10 @@ import Testing
                 let text = Self.text(attempts)
                 let listed = text.split(separator: "pod = ").count - 1
                 let left = count - listed
-                let remark = left == 0 ? "" : "\(left) more alerts are not shown."
+                let remark = "… Truncated. \(count - count / 4) firing, \(count / 4) resolved."
                 let size = attempts.sent.last?.body.count ?? 0
                 let isUsed = size <= 24_000 && (left == 0 || size > 22_000)
-                // A shortened card has one resolved alert, and gives the other places to firing ones.
-                let resolved = text.split(separator: "Alerts Resolved").dropFirst().joined().ranges(
-                    of: "pod = ")
-                let hasResolved = resolved.count == (left == 0 ? count / 4 : 1)
-                if result != "delivered" || !text.hasSuffix(remark) || !isUsed || !hasResolved {
+                if result != "delivered" || text.contains(remark) != (left > 0) || !isUsed {
                     faults.append("\(kind) \(count): \(result), \(listed) listed, \(text.suffix(50))")
                 }
             }

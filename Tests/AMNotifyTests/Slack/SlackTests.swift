@@ -1,6 +1,7 @@
 import AMBytes
 import AMCore
 import AMNotify
+import AMText
 import Testing
 
 /// Slack's responses, and what is kept of them.
@@ -14,6 +15,7 @@ import Testing
 
     @Test func `if the status is a success, the body decides`() async throws {
         let unreadable = "retry, clientError: channel \"#c\": could not unmarshal JSON response"
+        let rejected = "failed, clientError: channel \"#c\": error response from Slack: "
         let table: [(Int, String, String)] = [
             (200, "ok", "delivered"), (200, "{\"ok\":true}", "delivered"),
             (
@@ -25,7 +27,14 @@ import Testing
                 200, "{\"ok\":false,\"error\":\"x\"}",
                 "failed, clientError: channel \"#c\": error response from Slack: x"
             ),
-            (200, "{}", "failed, clientError: channel \"#c\": error response from Slack: "),
+            (200, "{}", "delivered"), (200, #"{"success":true}"#, "delivered"),
+            (200, #"{"result":"success","msg":""}"#, "delivered"), (200, #"{"error":""}"#, "delivered"),
+            (200, #"{"error":null}"#, "delivered"), (200, #"{"error":false}"#, "delivered"),
+            (200, #"{"ok":true,"error":"x","success":false}"#, "delivered"),
+            (200, #"{"ok":false}"#, rejected + #"{"ok":false}"#),
+            (200, #"{"success":false}"#, rejected + #"{"success":false}"#),
+            (200, #"{"success":true,"error":"x"}"#, rejected + "x"),
+            (200, #"{"error":{"code":1}}"#, rejected + #"{"error":{"code":1}}"#),
             (200, "{", "\(unreadable) \"{\": unexpected end of JSON input"),
             (429, "slow", "retry, rateLimited: channel \"#c\": unexpected status code 429: slow"),
             (503, "", "retry, serverError: channel \"#c\": unexpected status code 503"),
@@ -37,6 +46,20 @@ import Testing
             if result != expected { faults.append("\(body): \(result)") }
         }
         #expect(faults == [])
+    }
+
+    @Test(arguments: [8_000, 8_001])
+    func `a text that Slack would cut is sent whole, after the counts and the new alert`(size: Int)
+        async throws
+    {
+        let text = String(repeating: "x", count: size)
+        var new = Attempts.alert(["alertname": "Full<b>", "host": "db1"])
+        new.isNew = true
+        let attempts = try Attempts(
+            "slack", "{api_url: 'https://h/', text: \(text)}", service: StrictService.service(to: "slack"))
+        #expect(await attempts.attempt([Attempts.firing, new]) == "delivered")
+        let sent = StrictService.json(try #require(attempts.sent.last))["attachments"]?[0]?["text"]?.string
+        #expect(sent == (size > 8_000 ? "2 firing. New: Full&lt;b&gt; on db1.\n\n" : "") + text)
     }
 
     @Test func `the URL of a webhook is never shown`() async throws {

@@ -71,15 +71,17 @@ final class Attempts: Sendable {
     /// - Parameter group: The labels of the group.
     func attempt(
         _ alerts: [NotifiedAlert] = [firing], kept: [LogEntry.ReceiverPair] = [],
-        group: LabelSet = ["alertname": "Disk"], reason: NotifyReason = .firstNotification
+        group: LabelSet = ["alertname": "Disk"], reason: NotifyReason = .firstNotification,
+        ackURL: String = ""
     ) async -> String {
-        let notification = Notification(
+        var notification = Notification(
             id: DeliveryID(number: 1), generation: 0, receiver: "a", receiverLabels: [:],
             integration: IntegrationRef(kind: kind, index: 0, sendResolved: true),
             groupKey: "{}:{alertname=\"Disk\"}", groupLabels: group, routeLabels: [:],
             alerts: alerts, reason: reason, flushedAt: state.withLock { $0.now },
             deadline: SteadyTime(nanoseconds: 10_000_000_000), attempt: 1, repeatInterval: .hours(4),
             receiverValues: kept)
+        notification.ackURL = ackURL
         let ending = await DeliveryAttempt.make(notification, by: integration, over: context)
         if case .delivered(let keep) = ending.result { state.withLock { $0.kept = keep } }
         return ending.summary

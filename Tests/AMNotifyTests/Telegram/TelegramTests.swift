@@ -59,7 +59,7 @@ import Testing
         #expect(result == "delivered" && attempts.sent.count == 2 && attempts.lines.count == 1)
     }
 
-    @Test func `a text that is too long lists as many whole alerts as fit`() async throws {
+    @Test func `a text that is too long lists as many alerts as fit`() async throws {
         let alerts = (0..<200).map { number in
             Attempts.alert(
                 ["alertname": "Disk", "instance": "host-\(number)"], annotations: ["summary": "full & slow"])
@@ -69,10 +69,10 @@ import Testing
                 "telegram", Self.entry(more), service: StrictService.service(to: "telegram"))
             let result = await attempts.attempt(alerts)
             let text = Self.field(try #require(attempts.sent.first), "text") ?? ""
-            let expected = ["alertname", "host", "more alerts are not shown"]
+            let expected = ["alertname", "host", "… Truncated", "200 firing"]
             #expect(
                 result == "delivered" && expected.allSatisfy(text.contains), "\(result) \(text.prefix(500))")
-            #expect(text.unicodeScalars.count > 2_000 && !text.contains("…"), "\(text.suffix(200))")
+            #expect(text.unicodeScalars.count > 2_000 && attempts.sent.count == 1, "\(text.suffix(200))")
         }
     }
 
@@ -95,9 +95,7 @@ import Testing
         _ = await attempts.attempt(Self.alerts(count, link: String(repeating: "q", count: 700)))
         let sent = try #require(attempts.sent.first)
         #expect(Self.field(sent, "parse_mode") == "HTML")
-        #expect(
-            Self.field(sent, "text")?.hasSuffix("pod-11 \n\n\(count - 12) more alerts are not shown.") == true
-        )
+        #expect(Self.field(sent, "text")?.contains("pod-11\n\n… Truncated. \(count) firing.") == true)
     }
 
     @Test(
@@ -116,7 +114,7 @@ import Testing
         #expect(attempts.sent.map { Self.field($0, "parse_mode") } == ["HTML"])
         let text = Self.field(try #require(attempts.sent.first), "text") ?? ""
         #expect(text.hasPrefix(html))
-        #expect(text.hasSuffix("not shown.") == (count > 1))
+        #expect(text.contains("Truncated. 400 firing.") == (count > 1))
     }
 
     @Test func `if one link is too long, all alerts are listed without links`() async throws {
@@ -138,14 +136,32 @@ import Testing
         #expect(await attempts.attempt() == "delivered")
     }
 
-    @Test func `one alert that is too long is cut as plain text`() async throws {
+    @Test func `one alert that is too long keeps its markup`() async throws {
         let long = Attempts.alert(annotations: ["summary": "<" + String(repeating: "x", count: 9_000)])
         let attempts = try Attempts(
             "telegram", Self.entry(", message: '<b>{{ .CommonAnnotations.summary }}</b>'"),
             service: StrictService.service(to: "telegram"))
         let result = await attempts.attempt([long])
         let sent = try #require(attempts.sent.first)
-        #expect(result == "delivered" && Self.field(sent, "parse_mode") == nil)
-        #expect(Self.field(sent, "text")?.hasPrefix("<xxx") == true)
+        let text = try #require(Self.field(sent, "text"))
+        #expect(result == "delivered" && Self.field(sent, "parse_mode") == "HTML")
+        #expect(text.hasPrefix("<b>&lt;xxx"))
+        #expect(text.hasSuffix("x</b>\n\n… Truncated. 1 firing. Firing: Disk (page)."))
+    }
+
+    @Test(arguments: [1, 600])
+    func `a message without its markup keeps the link that acknowledges`(count: Int) async throws {
+        let message = #"<a href="{{ .AckURL }}">Take</a>{{ range .Alerts }} {{ .Labels.pod }}{{ end }}"#
+        let attempts = try Attempts("telegram", Self.entry(", message: '\(message)'")) { request in
+            Self.field(request, "parse_mode") == nil
+                ? Attempts.response(200, #"{"ok":true,"result":{}}"#)
+                : Attempts.response(400, Self.rejection("can't parse entities: x"))
+        }
+        #expect(
+            await attempts.attempt(Self.alerts(count, link: ""), ackURL: "http://am/ack/t") == "delivered")
+        let texts = attempts.sent.compactMap { Self.field($0, "text") }
+        #expect(texts.map { $0.hasSuffix("\nAcknowledge: http://am/ack/t") } == [false, true])
+        #expect(texts.allSatisfy { $0.contains("Truncated. 600 firing.") == (count > 1) })
+        #expect(try #require(texts.last).utf16.count <= 4_096)
     }
 }

@@ -6,207 +6,181 @@ import Testing
 
 @testable import AMNotify
 
-/// A shortened message keeps the whole group's data. Only its lists get shorter.
+/// A shortened message is the beginning of its text, followed by a remark that comes from the alerts.
 @Suite struct ShortenedMessageTests {
     private static let resources: IntegrationResources = IntegrationResources(
         files: FileAccess(read: { _ in [] }, glob: { _ in [] }))
-    private static let padding: String = String(repeating: "~", count: 100)
-    /// Prints an alert in a little over 100 bytes, so a limit of 400 leaves room for three.
-    private static let item: String = "{{ .Labels.n }}\(padding);"
-    private static let list: String = "{{ range .Alerts }}\(item){{ end }}"
+    /// Prints each alert in a line of 100 bytes.
+    private static let list: String =
+        #"{{ range .Alerts }}{{ printf "%99.99s\n" .Labels.instance }}{{ end }}"#
+    private static let link: String = "https://am.example/ack/a-b_c"
 
     private static func alert(_ number: Int, _ severity: String = "warning", isNew: Bool = false)
         -> NotifiedAlert
     {
-        var alert = Attempts.alert(["alertname": "Disk", "n": "\(number)", "severity": severity])
+        var alert = Attempts.alert(["alertname": "Disk", "instance": "db\(number)", "severity": severity])
         alert.isNew = isNew
         return alert
     }
 
-    /// Warnings, of which 20 to 22 are resolved. Number 30 is new and critical.
-    private static func incident(_ count: Int = 40) -> [NotifiedAlert] {
-        var alerts = (0..<count).map { alert($0) }
+    /// Warnings, of which 20 to 22 are resolved. Number 21 was critical, and 30 is new and critical.
+    private static func incident() -> [NotifiedAlert] {
+        var alerts = (0..<40).map {
+            alert($0, $0 == 21 || $0 == 30 ? "critical" : "warning", isNew: $0 == 30)
+        }
         for index in 20...22 { alerts[index].isResolved = true }
-        alerts[30] = alert(30, "critical", isNew: true)
         return alerts
     }
 
-    /// The message without its padding.
-    private static func message(
-        _ source: String, _ alerts: [NotifiedAlert] = incident(), limit: Int = 400, isHTML: Bool = false,
-        reason: NotifyReason = .newAlertsAdded, fixture: NotificationFixture = NotificationFixture()
-    ) -> String {
+    private static let counts = "… Truncated. 37 firing, 3 resolved."
+    private static let remark = counts + " New: Disk (critical) on db30. Resolved: Disk (critical) on db21."
+
+    private static func rendering(
+        _ alerts: [NotifiedAlert], reason: NotifyReason = .newAlertsAdded, markup: TextMarkup = .none,
+        fixture: NotificationFixture = NotificationFixture()
+    ) -> Rendering {
         var notification = NotificationFixture.notification()
-        (notification.alerts, notification.reason) = (alerts, reason)
+        (notification.alerts, notification.reason, notification.ackURL) = (alerts, reason, link)
+        return fixture.rendering(notification, markup: markup)
+    }
+
+    private static func message(
+        _ source: String = list, _ rendering: Rendering = rendering(incident()), limit: Int = 900,
+        isHTML: Bool = false
+    ) -> String {
         let template = isHTML ? resources.html(source) : resources.text(source)
-        let text = fixture.rendering(notification).message(template, "text", under: "") {
-            $0.utf8.count <= limit
-        }
+        let text = rendering.message(template, "text", under: "") { $0.utf8.count <= limit }
         #expect(text.utf8.count <= limit)
-        return text.filter { $0 != "~" }
+        return text
     }
 
-    private static func remark(_ count: Int) -> String { "\n\n\(count) more alerts are not shown." }
+    private static func ending(_ text: String) -> String { String(text.split(separator: "\n\n").last ?? "") }
 
-    /// A template, its text for `incident`, and the number in the remark.
-    private static let templates: [(String, String, Int)] = [
-        ("\(list)\n\n{{ len .Alerts.Firing }}/{{ len .Alerts.Resolved }}", "0;20;30;\n\n37/3", 37),
-        (
-            "{{ if gt (len .Alerts) 30 }}many {{ end }}{{ (index .Alerts 1).Labels.n }}:\(list)",
-            "many 1:0;20;30;", 37
-        ),
-        (
-            "{{ $n := 0 }}{{ range .Alerts }}{{ $n = add $n 1 }}{{ else }}none{{ end }}{{ $n }}:\(list)",
-            "40:0;20;30;", 37
-        ),
-        ("{{ range $i, $a := .Alerts }}{{ $i }}=\(item){{ end }}", "0=0;1=20;2=30;", 37),
-        (
-            "{{ range $i, $a := slice .Alerts 5 }}{{ if eq $i 0 }}Head:{{ end }}\(item){{ end }}",
-            "Head:5;20;30;", 37
-        ),
-        ("{{ range $i, $a := .Alerts }}{{ if lt $i 10 }}\(item){{ end }}{{ end }}", "0;20;30;", 37),
-        ("{{ range slice .Alerts 0 10 }}\(item){{ end }}", "0;1;2;", 37),
-        ("{{ range slice .Alerts 31 }}\(item){{ end }}", "31;32;33;", 37),
-        ("\(list){{ range slice .Alerts 38 }}\(item){{ else }}none{{ end }}", "0;20;30;", 37),
-        ("\(list){{ range slice .Alerts 40 }}\(item){{ else }}none{{ end }}", "0;20;30;none", 37),
-        ("{{ range .Alerts.Firing }}\(item){{ end }}", "0;1;30;", 37),
-        ("{{ range .Alerts.Resolved }}\(padding)\(item){{ end }}", "20;", 39),
-        (
-            "{{ range .Alerts.Firing }}\(item){{ end }}{{ range .Alerts }}!{{ break }}{{ end }}", "0;1;30;!",
-            37
-        ),
-        (
-            "\(list) {{ range .Alerts }}{{ with .Labels }}{{ if .no }}{{ else }}x{{ end }}{{ end }}{{ end }}",
-            "0;20;30; xxx", 37
-        ),
-        (
-            #"{{ define "a" }}\#(item){{ end }}{{ range .Alerts }}{{ template "a" . }}{{ end }}"#, "0;20;30;",
-            37
-        ),
-        (
-            "{{ $l := list }}{{ range .Alerts }}{{ $l = append $l . }}{{ end }}{{ range $l }}\(item){{ end }}",
-            "0;20;30;", 37
-        ),
-        (
-            "\(list){{ range .CommonLabels.SortedPairs }}{{ .Value }}{{ end }}{{ range 3 }}{{ . }}{{ end }}",
-            "0;20;30;Disk012", 37
-        ),
-        (
-            """
-            {{ range $s := stringSlice "critical" "warning" }}{{ $s }}:{{ range $.Alerts }}\
-            {{ if eq .Labels.severity $s }}\(item){{ end }}{{ end }}{{ end }}
-            """, "critical:30;warning:0;20;", 37
-        ),
-        ("<b>{{ range .Alerts }}<i>\(item)</i>{{ end }}</b>", "<b><i>0;</i><i>20;</i><i>30;</i></b>", 37),
-    ]
-
-    @Test(arguments: templates.indices, [false, true])
-    func `only the loops that print alerts get shorter`(index: Int, isHTML: Bool) {
-        let (source, text, omitted) = Self.templates[index]
-        #expect(Self.message(source, isHTML: isHTML) == text + Self.remark(omitted))
+    private static func sentences(_ alerts: [NotifiedAlert], reason: NotifyReason = .newAlertsAdded) -> String
+    {
+        AlertsRemark(rendering(alerts, reason: reason).notification).versions(hasLink: false)[0]
     }
 
-    @Test func `a message that fits has all alerts and all white space`() {
-        let source = "{{ range .Alerts }} {{ end }}" + Self.list
-        let whole = String(repeating: " ", count: 40) + (0..<40).map { "\($0);" }.joined()
-        #expect(Self.message(source, limit: whole.count + 40 * Self.padding.count) == whole)
+    @Test func `a long text ends after the last line that fits, and a text that fits is unchanged`() {
+        let whole = Self.message(limit: 4_000)
+        #expect(whole.utf8.count == 4_000 && !whole.contains("Truncated"))
+        #expect(Self.message(limit: 950) == whole.prefix(799) + "\n\n" + Self.remark)
     }
 
-    @Test(arguments: ["", "{{ continue }}", "{{ if eq $n 1000 }}{{ break }}{{ end }}"])
-    func `an indented counting loop prints no white space for omitted alerts`(exit: String) {
-        let count =
-            "{{ $n := 0 }}{{ range .Alerts }}\n  {{ $n = add $n 1 }}{{ range list 1 }}\t{{ end }}\(exit){{ end }}{{ $n }}:"
-        let alerts = Self.incident(1_000)
+    @Test func `one long alert does not empty the message`() {
+        var alerts = [Self.alert(0), Self.alert(1)]
+        alerts[1].annotations = ["summary": String(repeating: "at Pool.acquire ", count: 300)]
+        let source = "{{ range .Alerts }}{{ .Labels.instance }}: {{ .Annotations.summary }}\n{{ end }}"
+        let text = Self.message(source, Self.rendering(alerts))
+        #expect(text.hasPrefix("db0: full\ndb1: at Pool.acquire") && text.utf8.count > 870)
+    }
+
+    @Test func `the remark takes at most a third, and drops the names before the link`() {
+        let (new, link) = (Self.counts + " New: Disk (critical) on db30.", "\nAcknowledge: " + Self.link)
+        let versions = [Self.remark + link, new + link, Self.counts + link, Self.counts, "…"]
+        for (version, shorter) in zip(versions, versions.dropFirst()) {
+            let limit = 3 * version.utf8.count
+            #expect(Self.ending(Self.message(Self.list + "{{ .AckURL }}", limit: limit)) == version)
+            #expect(Self.ending(Self.message(Self.list + "{{ .AckURL }}", limit: limit - 1)) == shorter)
+        }
+    }
+
+    @Test(arguments: [TextMarkup.none, .markdown, .telegramMarkdownV2])
+    func `the remark has the link only if the cut has lost it`(markup: TextMarkup) {
+        let (rendering, link) = (
+            Self.rendering(Self.incident(), markup: markup), "{{ serviceEscape .AckURL }}"
+        )
+        let remark = markup.escape(Self.remark)
+        #expect(Self.ending(Self.message(Self.list, rendering)) == remark)
+        #expect(Self.ending(Self.message(link + Self.list + link, rendering)) == remark)
         #expect(
-            Self.message(count + Self.list, alerts) == "\n  \t\n  \t\n  \t1000:0;20;30;" + Self.remark(997))
-        #expect(Self.message(count, alerts) == "\n  \t1000:")
+            Self.ending(Self.message(Self.list + link, rendering))
+                == remark + markup.escape("\nAcknowledge: " + Self.link))
     }
 
-    @Test func `a text is cut if omitting alerts does not help`() {
-        let json = Self.message("{{ toJson .Alerts }}")
-        #expect(json.hasPrefix(#"[{"status":"firing""#) && json.hasSuffix("…") && json.utf8.count == 400)
-        #expect(Self.message(Self.list, limit: 80) == "30…" + Self.remark(39))
-        let resolved = "Ended:{{ range .Alerts.Resolved }}\(Self.item){{ end }}"
-        #expect(Self.message(resolved, limit: 80) == "Ended:20…" + Self.remark(39))
+    @Test func `the remark is escaped for HTML`() {
+        var alerts = Self.incident()
+        alerts[30].labels = ["alertname": "<b>&"]
+        #expect(
+            Self.message(Self.list, Self.rendering(alerts), isHTML: true).contains("New: &lt;b&gt;&amp;."))
     }
 
     @Test(arguments: ["{{ .No.Such }}", "{{ range .Alerts }}{{ .Labels.no }}{{ end }}"])
-    func `the plain facts list the same selection`(source: String) {
+    func `the plain facts are shortened in the same way`(source: String) {
         let fixture = NotificationFixture()
-        let text = Self.message(source, limit: 900, fixture: fixture)
-        let listed = (0..<40).filter { text.contains(" - n = \($0)\n") }
-        #expect(listed.count >= 3 && listed == Array((0..<40).prefix(max(0, listed.count - 2))) + [20, 30])
-        #expect(text.hasPrefix("[FIRING:37]") && text.hasSuffix(Self.remark(40 - listed.count)))
+        let text = Self.message(source, Self.rendering(Self.incident(), fixture: fixture), isHTML: true)
+        #expect(text.hasPrefix("<pre>[FIRING:37]") && text.hasSuffix("</pre>\n\n" + Self.remark))
         #expect(fixture.noted.all.count == (source.contains("Such") ? 1 : 0))
     }
 
-    @Test func `alerts are admitted by their importance`() {
-        var alerts: [NotifiedAlert] = [
-            Self.alert(0, "info"), Self.alert(1, "critical"), Self.alert(2, "info"),
-            Self.alert(3, "critical"),
-            Self.alert(4), Self.alert(5, "info", isNew: true), Self.alert(6, isNew: true),
-            Self.alert(7, isNew: true), Self.alert(8, "P1"), Self.alert(9, "critical"), Self.alert(10),
+    @Test func `the remark names the most severe new alert, or else the most severe firing one`() {
+        var alerts = [
+            Self.alert(0, "info", isNew: true), Self.alert(1, "critical"), Self.alert(2, "P1"),
+            Self.alert(3, isNew: true),
         ]
         alerts[1].acknowledgedBy = "primary"
-        for index in 2...3 { alerts[index].isResolved = true }
-        #expect(
-            AdmissionOrder.indices(of: alerts, reason: .newAlertsAdded) == [6, 8, 2, 0, 9, 7, 4, 10, 5, 1, 3])
+        #expect(Self.sentences(alerts) == "4 firing. New: Disk (warning) on db3.")
+        for index in alerts.indices { alerts[index].isNew = false }
+        #expect(Self.sentences(alerts) == "4 firing. Firing: Disk (P1) on db2.")
+        for index in alerts.indices { (alerts[index].isResolved, alerts[index].acknowledgedBy) = (true, "") }
+        #expect(Self.sentences(alerts) == "4 resolved. Resolved: Disk (critical) on db1.")
     }
 
     @Test func `a manual page counts as critical, whatever severity routed it`() {
-        let page = Attempts.alert([
-            "alertname": ManualPage.alertname, ManualPage.idLabel: "1", "severity": "info",
-        ])
-        #expect(AdmissionOrder.indices(of: [Self.alert(0), page], reason: .repeatIntervalElapsed) == [1, 0])
+        let page = Attempts.alert(
+            ["alertname": ManualPage.alertname, ManualPage.idLabel: "1", "severity": "info"],
+            annotations: ["summary": "Orders\nfail"])
+        #expect(
+            Self.sentences([Self.alert(0), page])
+                == #"2 firing. Firing: ManualPage (critical) "Orders fail"."#)
+    }
+
+    @Test func `an alert is named with its host and the labels that distinguish it`() {
+        func place(_ labelSets: LabelSet...) -> Substring {
+            Self.sentences(labelSets.map { Attempts.alert($0) }).split(separator: "Firing: ")[1]
+        }
+        #expect(
+            place(
+                ["alertname": "Crash", "instance": "exporter:80", "job": "k8s", "pod": "web-1"],
+                ["alertname": "Crash", "instance": "exporter:80", "job": "k8s", "pod": "web-2"])
+                == "Crash on exporter:80, pod=web-1.")
+        #expect(place(["alertname": "Up", "instance": "10.0.0.1", "node": "n1"], [:]) == "Up on n1.")
+        #expect(
+            place(["alertname": "A", "queue": "q"], ["alertname": "B", "queue": "q"]) == "A on queue=q.")
+        #expect(place(["alertname": "A", "host": "h", "pod": "p"]) == "A on h, pod=p.")
+        #expect(place([:]) == "Unnamed.")
     }
 
     @Test(arguments: [NotifyReason.acknowledged, .silenced])
-    func `a notice lists the alerts that it concerns, and names each person`(reason: NotifyReason) {
+    func `a notice counts the alerts that it concerns, and names the latest`(reason: NotifyReason) {
         var alerts = Self.incident()
-        for index in 32..<40 { alerts[index].hold(by: index == 39 ? "secondary" : "primary", for: reason) }
-        let text = Self.message(
-            #"{{ template "__notice_status" . }}:"# + Self.list, alerts, limit: 470, reason: reason)
-        #expect(text.hasPrefix("PARTLY ") && text.contains("primary") && text.contains("secondary"))
-        #expect(text.hasSuffix(":32;33;39;" + Self.remark(37)))
-    }
-
-    @Test(arguments: [NotifyReason.acknowledged, .silenced], [2, 3, 5])
-    func `the heading of a notice does not depend on the listed alerts`(reason: NotifyReason, people: Int) {
-        var alerts: [NotifiedAlert] = Self.incident()
-        for index in 32..<(32 + people) { alerts[index].hold(by: "person\(index)", for: reason) }
-        let heading: String = #"{{ template "__notice_status" . }}:"#
-        let whole: String = Self.message(heading, alerts, reason: reason)
-        let text: String = Self.message(
-            heading + Self.list, alerts, limit: whole.utf8.count + 150, reason: reason)
-        let expected: String = whole + "32;" + Self.remark(39)
-        #expect(whole.contains("person33"))
-        #expect(text == expected)
-    }
-
-    @Test(arguments: ["primary", "secondary"])
-    func `a notice lists the alerts of the latest silence first`(author: String) {
-        var alerts: [NotifiedAlert] = Self.incident()
-        for index in 0..<10 { alerts[index].hold(by: "primary", for: .silenced) }
-        let later: Timestamp = NotificationFixture.moment + .hours(1)
-        for index in 38..<40 {
-            alerts[index].silence = NotifiedSilence(
-                author: author, comment: "", startsAt: later, endsAt: later + .hours(1))
+        for index in 30..<38 { alerts[index].hold(by: "primary", for: reason) }
+        let later = NotificationFixture.moment + .hours(1)
+        if reason == .silenced {
+            alerts[35].silence = NotifiedSilence(
+                author: "secondary", comment: "", startsAt: later, endsAt: later)
+        } else {
+            alerts[35].startsAt = later
         }
-        let expected: String = "0;38;39;" + Self.remark(37)
-        #expect(Self.message(Self.list, alerts, reason: .silenced) == expected)
+        #expect(
+            Self.sentences(alerts, reason: reason)
+                == "8 \(reason.rawValue) of 37 firing, 3 resolved. Latest: Disk (warning) on db35.")
     }
 
-    @Test func `with room for one alert, Pushover gets the new one`() async throws {
-        var alerts = Self.incident()
-        for index in alerts.indices { alerts[index].generatorURL += String(repeating: "q", count: 600) }
-        let attempts = try Attempts(
-            "pushover", "{user_key: u, token: t}", service: StrictService.service(to: "pushover"))
-        #expect(await attempts.attempt(alerts) == "delivered")
-        let query = try #require(attempts.sent.last?.url.split(separator: "?").last)
-        let fields = Dictionary(URLQuery.parse(String(query)).parameters) { $1 }
-        let text = try #require(fields["message"])
-        #expect(fields["title"]?.hasPrefix("[FIRING:37]") == true)
-        #expect(text.contains("n = 30\n") && text.hasSuffix(Self.remark(39)) && !text.contains("…"))
+    @Test func `a handover notice has no alerts to count`() {
+        let rendering = Self.rendering(Self.incident(), reason: .handover)
+        #expect(Self.ending(Self.message(Self.list, rendering)) == "… Truncated.")
+    }
+
+    @Test func `a service that cuts the text itself gets the remark first`() {
+        let (rendering, text) = (Self.rendering(Self.incident()), String(repeating: "x", count: 900))
+        let lead = String(Self.remark.dropFirst("… Truncated. ".count))
+        #expect(rendering.withRemarkFirst(text, ifOver: 900) == text)
+        #expect(rendering.withRemarkFirst(text, ifOver: 899) == lead + "\n\n" + text)
+        #expect(rendering.withRemarkFirst(Self.link + text, ifOver: 900) == lead + "\n\n" + Self.link + text)
+        #expect(
+            rendering.withRemarkFirst(text + Self.link, ifOver: 900)
+                == "\(lead)\nAcknowledge: \(Self.link)\n\n\(text)\(Self.link)")
     }
 }
 

@@ -62,7 +62,7 @@ struct ChatMessage {
     }
 
     /// Returns `heading`, the rendered message and `mentions` as paragraphs. If the result is too long, the
-    /// message lists fewer alerts. The heading and the mentions are always kept.
+    /// message is shortened. The heading and the mentions are always kept.
     /// - Parameter fits: Whether the service accepts a message with this text.
     func text(after heading: String = "", before mentions: String = "", fits: (String) -> Bool) -> String {
         func framed(_ text: String) -> String {
@@ -71,7 +71,7 @@ struct ChatMessage {
         let whole = rendering.mainText(chat.message, "message")
         if fits(framed(whole)) { return framed(whole) }
         rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])
-        return framed(rendering.shortened(whole, of: chat.message) { fits(framed($0)) }.text)
+        return framed(rendering.shortened(whole, of: chat.message) { fits(framed($0)) })
     }
 
     /// Sends a request.

@@ -111,7 +111,7 @@ extension JiraTemplates {
         if Self.fitsAsDocument(text) { return JiraDocument.paragraphs(of: text) }
         rendering.warn("Truncated description", [LogField("group_key", rendering.notification.groupKey)])
         return JiraDocument.paragraphs(
-            of: rendering.shortened(text, of: description, fits: Self.fitsAsDocument).text)
+            of: rendering.shortened(text, of: description, fits: Self.fitsAsDocument))
     }
 
     /// Jira applies the limit to the JSON of the document, in which each line takes some 50 more characters.
@@ -130,6 +130,6 @@ extension JiraTemplates {
         let text = Truncate.utf16(rendering.fallbackText(for: description, error: nil), limit).text
         guard isVersion3 else { return .string(text) }
         return JiraDocument.paragraphs(
-            of: Self.fitsAsDocument(text) ? text : Rendering.cut(text, before: "", fits: Self.fitsAsDocument))
+            of: Self.fitsAsDocument(text) ? text : Rendering.cut(text, fits: Self.fitsAsDocument))
     }
 }

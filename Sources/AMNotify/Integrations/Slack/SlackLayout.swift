@@ -29,6 +29,9 @@ struct SlackLayout: Sendable {
 
     /// The maximum length of the title, in Unicode scalars.
     private static let maxTitleLength = 1024
+    /// How much of an attachment's text Slack shows, in bytes. The limit is not documented, and compatible chats
+    /// show more, so the text is not cut. Source: StackStorm/hubot-stackstorm, issue 108.
+    private static let shownTextBytes: Int = 8_000
 
     init(_ section: SlackSection, _ resources: IntegrationResources) {
         title = resources.text(section.title)
@@ -107,7 +110,7 @@ struct SlackLayout: Sendable {
         attachment.textIfAny("title", title)
         attachment.textIfAny("title_link", rendering.optional(titleLink, "title_link"))
         attachment.textIfAny("pretext", rendering.message(pretext, "pretext"))
-        attachment.text("text", text)
+        attachment.text("text", rendering.withRemarkFirst(text, ifOver: Self.shownTextBytes))
         attachment.text("fallback", rendering.title(fallback, "fallback"))
         attachment.text("callback_id", rendering.optional(callbackID, "callback_id"))
         let fields = fields.enumerated().map { Self.object($1, "fields[\($0)]", rendering) }

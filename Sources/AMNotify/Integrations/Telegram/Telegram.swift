@@ -61,7 +61,9 @@ package struct Telegram: ButtonIntegration {
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
-        let text = text(Rendering(notification, over: context, markup: markup))
+        let rendering = Rendering(notification, over: context, markup: markup)
+        let whole = TelegramText(text: rendering.mainText(message, "message"), parseMode: parseMode)
+        let text = fitted(whole, rendering)
         let token: String
         switch self.token {
         case .url(let inline): token = inline
@@ -84,7 +86,7 @@ package struct Telegram: ButtonIntegration {
                 context.log(
                     .warn, "Telegram rejected the message's markup; sending it as plain text", notification,
                     [LogField("err", TelegramResponse.description(response))])
-                message.text = message.text.plain.cut
+                message.text = Self.withoutMarkup(whole, rendering)
             case .chat(let chat):
                 let fields = [LogField("chat_id", .int(Int(chat)))]
                 context.log(
@@ -132,18 +134,29 @@ package struct Telegram: ButtonIntegration {
         }
     }
 
-    /// Renders the message with as many alerts as fit. Truncation can leave an HTML tag open, and such a
-    /// message is sent as plain text. Telegram judges all other markup, because it accepts more than `isWhole`.
-    private func text(_ rendering: Rendering) -> TelegramText {
+    /// Shortens a message that is too long. Telegram judges the markup, because it accepts more than we could check.
+    private func fitted(_ whole: TelegramText, _ rendering: Rendering) -> TelegramText {
         func marked(_ text: String) -> TelegramText { TelegramText(text: text, parseMode: parseMode) }
-        let whole = rendering.mainText(message, "message")
-        if marked(whole).fits { return marked(whole) }
+        if whole.fits { return whole }
         rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])
-        let short = rendering.shortened(whole, of: message) { marked($0).fits }
-        if !short.isCut || marked(short.text).isWhole { return marked(short.text) }
-        let plain = marked(whole).plain
-        if plain.fits { return plain }
-        return marked(rendering.shortened(whole, of: message) { marked($0).plain.fits }.text).plain.cut
+        // The text would end before that link, however short the rest is.
+        if whole.hasOversizedLink { return Self.withoutMarkup(whole, rendering) }
+        return marked(rendering.shortened(whole.text, of: message) { marked($0).fits })
+    }
+
+    /// The message as plain text, shortened if necessary. The links of HTML are lost with their tags, so the
+    /// one that acknowledges is written out.
+    private static func withoutMarkup(_ whole: TelegramText, _ rendering: Rendering) -> TelegramText {
+        var plain: TelegramText = whole.plain
+        if rendering.notification.isAckLinkLost(from: whole.text, in: plain.text) {
+            plain.text += "\n\n" + rendering.notification.ackLine
+        }
+        if !plain.fits {
+            plain.text = rendering.plain.shortened(plain.text, isHTML: false) {
+                TelegramText(text: $0, parseMode: "").fits
+            }
+        }
+        return plain
     }
 
     private func body(_ message: Draft, for notification: Notification) -> [UInt8] {

@@ -17,45 +17,31 @@ struct TelegramText: Sendable, Equatable {
 
     /// Whether Telegram accepts its length.
     var fits: Bool {
-        guard text.utf8.count <= Self.maxBytesWithMarkup, markupBytes <= Self.maxMarkup else { return false }
+        guard text.utf8.count <= Self.maxBytesWithMarkup, markupSizes.reduce(0, +) <= Self.maxMarkup else {
+            return false
+        }
         // The limit applies to the text without markup. That is never longer, so remove the HTML tags only if
         // the text with them is too long.
         return text.utf16.count <= Self.maxLength
             || parseMode == "HTML" && plain.text.utf16.count <= Self.maxLength
     }
 
-    /// The size of the tags of HTML, or of the URLs in the links of Markdown.
-    private var markupBytes: Int {
+    /// Whether one link of HTML alone exceeds the limit on markup, in the part of the text that could be sent.
+    var hasOversizedLink: Bool { parseMode == "HTML" && markupSizes.contains { $0 > Self.maxMarkup } }
+
+    /// The sizes of the tags of HTML, or of the URLs in the links of Markdown, within `maxBytesWithMarkup`.
+    private var markupSizes: [Int] {
         switch parseMode {
-        case "": 0
-        case "HTML": Self.bytes(of: text, from: "<", to: ">")
-        default: Self.bytes(of: text, from: "](", to: ")")
+        case "": []
+        case "HTML": sizes(from: "<", to: ">")
+        default: sizes(from: "](", to: ")")
         }
     }
 
-    private static func bytes(of text: String, from opening: String, to closing: Unicode.Scalar) -> Int {
-        let pieces = Array(text.utf8).split(separator: Array(opening.utf8), omittingEmptySubsequences: false)
-        return pieces.dropFirst().reduce(0) { sum, piece in
-            sum + piece.prefix { $0 != UInt8(ascii: closing) }.count
-        }
-    }
-
-    /// Whether all tags of HTML are whole and closed. Markdown is not checked.
-    var isWhole: Bool {
-        guard parseMode == "HTML" else { return true }
-        var open: [Substring] = []
-        var rest = text[...]
-        while let start = rest.firstIndex(of: "<") {
-            guard let end = rest[start...].firstIndex(of: ">") else { return false }
-            let tag = rest[rest.index(after: start)..<end]
-            if tag.hasPrefix("/") {
-                guard open.popLast() == tag.dropFirst() else { return false }
-            } else {
-                open.append(tag.prefix { $0 != " " })
-            }
-            rest = rest[rest.index(after: end)...]
-        }
-        return open.isEmpty
+    private func sizes(from opening: String, to closing: Unicode.Scalar) -> [Int] {
+        let bytes: [UInt8] = Array(text.utf8.prefix(Self.maxBytesWithMarkup))
+        let pieces = bytes.split(separator: Array(opening.utf8), omittingEmptySubsequences: false)
+        return pieces.dropFirst().map { piece in piece.prefix { $0 != UInt8(ascii: closing) }.count }
     }
 
     /// The text without any markup, as people read it.
@@ -65,13 +51,6 @@ struct TelegramText: Sendable, Equatable {
         case "": self
         default: TelegramText(text: Self.withoutBackslashes(text), parseMode: "")
         }
-    }
-
-    /// The text truncated to Telegram's limit.
-    var cut: TelegramText {
-        guard text.utf16.count > Self.maxLength else { return self }
-        let beginning = Rendering.cut(text, before: "") { $0.utf16.count <= Self.maxLength }
-        return TelegramText(text: beginning, parseMode: parseMode)
     }
 
     private static func withoutTags(_ html: String) -> String {

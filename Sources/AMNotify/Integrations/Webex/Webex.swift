@@ -30,7 +30,7 @@ package struct Webex: Integration {
         let rendering = Rendering(notification, over: context, markup: .markdown)
         var text = rendering.mainText(message, "message")
         if text.utf8.count > Self.maxMessageLength {
-            text = rendering.shortened(text, of: message) { $0.utf8.count <= Self.maxMessageLength }.text
+            text = rendering.shortened(text, of: message) { $0.utf8.count <= Self.maxMessageLength }
             context.log(
                 .debug, "message truncated due to exceeding maximum allowed length by webex", notification)
         }
