@@ -127,9 +127,7 @@ extension Alertmanager {
         // any order, the faults are sorted at the end
         for (_, flush) in tables.flushes {
             for delivery in flush.deliveries
-            where !delivery.isOutdated
-                && (delivery.currentSnapshot ?? flush.snapshot).count != flush.snapshot.count
-            {
+            where (delivery.currentSnapshot ?? flush.snapshot).count != flush.snapshot.count {
                 faults.append("a delivery of flush \(flush.number) lost alerts")
             }
         }

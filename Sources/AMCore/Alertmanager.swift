@@ -322,14 +322,17 @@ package struct Alertmanager: Sendable {
     private mutating func fireTimer(_ item: TimerQueue.Item, hasWaited: Bool = false) {
         switch item {
         case .group(let index, _, _): if isCurrent(item) { groupIsDue(index, item, hasWaited: hasWaited) }
-        case .retry(let flush, let delivery, let attempt): retry(flush, delivery, attempt: attempt)
+        case .retry(let flush, let i, let token):
+            if tables.flushes[flush]?.deliveries[i].timer == token { retry(flush, i) }
         case .renewal(let flush): renewFlush(flush)
         case .deadline(let flush): deadlinePassed(flush)
         case .reviewGroup(let index): sendToOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))
         case .reviewSilence(let number): sendToOnCall(.silenceIsDue(number, nodeCondition))
         case .queue(let index): queueIsDue(index)
         case .throttled(let number, let i, let attempt):
-            if let flush = tables.flushes[number], flush.awaits(attempt, of: i, at: now.steady) {
+            if let flush = tables.flushes[number], flush.deliveries[i].lastAttempt == attempt,
+                flush.awaitsAttempt(of: i, at: now.steady)
+            {
                 checkThrottled(flush, i)
             }
         case .writeRefreshes: writeRefreshes()

@@ -47,7 +47,7 @@ struct Tables: Sendable {
         var slots = SlotSet()
         // any order, it is a set
         for flush in flushes.values {
-            for alerts in [flush.snapshot] + flush.deliveries.compactMap(\.currentSnapshot) {
+            for alerts in [flush.snapshot] + flush.deliveries.compactMap(\.inFlight?.origin?.alerts) {
                 for alert in alerts { slots.insert(alert.slot) }
             }
         }

@@ -45,10 +45,11 @@ extension Alertmanager {
     /// - Returns: Whether it continues.
     private mutating func continueAttempt(_ flush: inout Flush, _ i: Int) -> Bool {
         let delivery = flush.deliveries[i]
-        guard delivery.isDelivering, let end = delivery.protectedUntil else { return false }
-        flush.deliveries[i].hasPassedDeadline = true
+        guard var attempt = delivery.inFlight, let end = attempt.protectedUntil else { return false }
+        let isFirstDeadline = !exchange(&attempt.hasPassedDeadline, with: true)
+        flush.deliveries[i].state = .delivering(attempt)
         guard now.steady < end else { return false }
-        if !delivery.hasPassedDeadline { timers.add(.deadline(flush: flush.number), at: end) }
+        if isFirstDeadline { timers.add(.deadline(flush: flush.number), at: end) }
         tables.groups[flush.group].markMissed(of: flush, i)
         if delivery.lastReason != .rateLimited { sendToOnCall(.attemptFailed(delivery, group: flush.group)) }
         return true
@@ -80,7 +81,7 @@ extension Alertmanager {
     /// hung request alive forever, and block the next notification.
     private mutating func failOverdueAttempts(ofFlush number: UInt64) {
         for (i, delivery) in (tables.flushes[number]?.deliveries ?? []).enumerated() {
-            guard case .delivering(let id) = delivery.state, let deadline = delivery.formerDeadline,
+            guard let id = delivery.inFlight?.id, let deadline = delivery.inFlight?.origin?.deadline,
                 deadline <= now.steady, var flush = tables.flushes[number]
             else { continue }
             let continues = continueAttempt(&flush, i)

@@ -14,9 +14,9 @@ extension Alertmanager {
             case .wait(let until): delay(&flush, i, until: until)
             case .send(var notification):
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
+                let (owner, end) = (AttemptTable.Owner.flush(flush.number, i), flush.protectionEnd(of: i))
                 let begun = beginAttempt(
-                    of: &flush.deliveries[i], sending: notification, for: .flush(flush.number, i))
-                flush.deliveries[i].protectedUntil = flush.protectionEnd(of: i)
+                    of: &flush.deliveries[i], sending: notification, for: owner, protectedUntil: end)
                 if flush.isRequestedByQueue(i) { flush.queueCall = .fulfilled(begun) } else { send(begun) }
             }
             return
@@ -26,14 +26,12 @@ extension Alertmanager {
     /// - Parameter until: When its stages run again, or nil if an event resumes it.
     private mutating func delay(_ flush: inout Flush, _ i: Int, until: SteadyTime?) {
         flush.deliveries[i].state = .waiting
-        flush.deliveries[i].waitsUntil = until
-        if let until { timers.add(flush.retryTimer(of: i), at: until) }
+        if let until { timers.add(flush.retryTimer(of: i, timers.nextToken()), at: until) }
     }
 
     /// Begins another attempt that is due.
-    mutating func retry(_ number: UInt64, _ i: Int, attempt: Int) {
-        guard !isStopping, tables.flushes[number]?.awaits(attempt, of: i, at: now.steady) == true,
-            tables.flushes[number]?.deliveries[i].waitsUntil ?? now.steady <= now.steady,
+    mutating func retry(_ number: UInt64, _ i: Int) {
+        guard !isStopping, tables.flushes[number]?.awaitsAttempt(of: i, at: now.steady) == true,
             var flush = tables.flushes.removeValue(forKey: number)
         else { return }
         if flush.deliveries[i].isConfigured {
@@ -47,10 +45,12 @@ extension Alertmanager {
 
     /// Handles the outcome of an attempt.
     mutating func settleAttempt(_ outcome: DeliveryOutcome, ofFlush number: UInt64, _ i: Int) {
-        guard var flush = tables.flushes.removeValue(forKey: number) else { return }
+        guard let inFlight = tables.flushes[number]?.deliveries[i].inFlight,
+            var flush = tables.flushes.removeValue(forKey: number)
+        else { return }
         guard let attempt = endAttempt(of: &flush.deliveries[i], outcome) else {
             tables.flushes[number] = flush
-            return retry(number, i, attempt: flush.deliveries[i].attempts)
+            return retry(number, i)
         }
         events?.attemptEnded(attempt, of: flush, i, tables)
         switch outcome.result {
@@ -69,20 +69,20 @@ extension Alertmanager {
             }
             tables.groups[flush.group].markMissed(of: flush, i)
             markFailing(flush, i, text)
-            if mayRetry, !flush.deliveries[i].hasPassedDeadline {
+            if mayRetry, !inFlight.hasPassedDeadline {
                 scheduleRetry(&flush, i, text, reason, atLeast: Backoff.asked(in: outcome, options.limits))
             } else {
                 fail(&flush, i, flush.deliveries[i].finalFailure(text, mayRetry: mayRetry), reason)
             }
         }
-        if flush.deliveries[i].isOutdated { catchUp(&flush, i, after: outcome) }
+        if inFlight.origin != nil { catchUp(&flush, i, after: inFlight, outcome) }
         settle(flush)
     }
 
     /// Cancels the attempt in flight, which counts as failed. Returns whether there was one.
     @discardableResult
     mutating func cancelAttempt(_ flush: inout Flush, _ i: Int, _ reason: FailureReason) -> Bool {
-        guard case .delivering(let id) = flush.deliveries[i].state else { return false }
+        guard let id = flush.deliveries[i].inFlight?.id else { return false }
         cancelAttempt(id)
         let outcome = flush.deliveries[i].cancellation(of: id, reason, at: now.steady)
         if let attempt = endAttempt(of: &flush.deliveries[i], outcome) {
@@ -105,10 +105,12 @@ extension Alertmanager {
     mutating func checkThrottled(_ flush: Flush, _ i: Int) {
         let (delivery, patience) = (flush.deliveries[i], options.limits.rejectionTimeout)
         let last = tables.groups[flush.group].lastNotifications.first { $0.integration == delivery.id }
-        guard delivery.lastFault == .tooFast, let since = last?.failure?.since else { return }
+        guard delivery.lastFault == .tooFast, let attempt = delivery.lastAttempt,
+            let since = last?.failure?.since
+        else { return }
         let waited = max(.zero, now.wall - max(since, queues.throttled.since(delivery.id, at: now.wall)))
         guard waited < patience else { return sendToOnCall(.attemptFailed(delivery, group: flush.group)) }
-        let timer = TimerQueue.Item.throttled(flush: flush.number, delivery: i, attempt: delivery.attempts)
+        let timer = TimerQueue.Item.throttled(flush: flush.number, delivery: i, attempt)
         timers.add(timer, at: now.steady + (patience - waited))
     }
 
@@ -117,8 +119,8 @@ extension Alertmanager {
         _ flush: inout Flush, _ i: Int, _ text: String, _ reason: FailureReason, atLeast wait: GoDuration
     ) {
         if flush.deliveries[i].lastFailure != text { log(flush.retrying(i, after: text)) }
-        flush.deliveries[i].awaitRetry(after: text, reason)
         var delivery = flush.deliveries[i]
+        delivery.awaitRetry(after: text, reason)
         let retryAt = arrangeRetry(
             of: &delivery, as: flush.itemID(of: i, tables), firing: flush.hashes(i, resolved: false),
             from: now.steady, atLeast: wait)
@@ -135,18 +137,20 @@ extension Alertmanager {
     /// Call when an attempt has ended, if its flush was replaced during the attempt. The delivery switches to
     /// the alerts of the new flush. If its integration is still configured, it starts over after a success.
     /// It also does after a final failure, unless the attempt was in time and a queue has started the new flush.
-    private mutating func catchUp(_ flush: inout Flush, _ i: Int, after outcome: DeliveryOutcome) {
+    private mutating func catchUp(
+        _ flush: inout Flush, _ i: Int, after attempt: AttemptInFlight, _ outcome: DeliveryOutcome
+    ) {
         flush.deliveries[i].forgetAlerts()
         let old = flush.deliveries[i]
         guard old.isConfigured, !flush.isExpired else { return }
         var new = Delivery(
             receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now)
         new.isCatchUp = true
-        if case .failed(let text) = old.state, flush.queuedIntegration == nil || old.hasPassedDeadline {
+        if case .failed(let text) = old.state, flush.queuedIntegration == nil || attempt.hasPassedDeadline {
             // Start over even if the receiver has rejected the old message. The cause may be a template that
             // a reload has corrected, and the new flush has not made an attempt yet.
             log(flush.failing(text))
-            if now.steady < old.protectedUntil ?? now.steady {
+            if now.steady < attempt.protectedUntil ?? now.steady {
                 new.earlierAttempts = old.earlierAttempts + old.attempts
             }
         } else if old.state != .done {
@@ -180,7 +184,7 @@ extension Alertmanager {
             receiverValues: keep ?? flush.deliveries[i].receiverValues, expiresAt: expiresAt)
         flush.deliveries[i].nextEntry.apply(
             to: &entry, replacing: replaced, watched: onCall.watches.groups(withKey: key.groupKey), tables)
-        if flush.deliveries[i].hasPassedDeadline, let replaced,
+        if flush.deliveries[i].inFlight?.hasPassedDeadline == true, let replaced,
             replaced.timestamp > flush.deliveries[i].comparedWith
         {
             // A peer has notified meanwhile, and its message may have arrived last. So the alerts that it has

@@ -21,7 +21,7 @@ extension Alertmanager {
     /// Delays a delivery until the nodes before this one have had time to notify.
     mutating func waitForPosition(_ flush: inout Flush, _ i: Int) -> StageResult {
         if cluster?.catchUp != nil {
-            postponed.append(flush.retryTimer(of: i))
+            postponed.append(flush.retryTimer(of: i, timers.nextToken()))
             return .wait(until: nil)
         }
         guard let cluster, !flush.deliveries[i].hasWaitedForPosition else { return .pass }

@@ -92,8 +92,10 @@ struct Flush: Sendable {
         remaining = Array(snapshot.indices)
     }
 
-    /// The alerts as a delivery sees them, parallel to `snapshot`.
-    func alerts(of i: Int) -> [FlushAlert] { deliveries[i].currentSnapshot ?? snapshot }
+    /// The alerts as a delivery sees them. They are parallel to `snapshot`, unless its attempt is outdated.
+    func alerts(of i: Int) -> [FlushAlert] {
+        deliveries[i].inFlight?.origin?.alerts ?? deliveries[i].currentSnapshot ?? snapshot
+    }
 
     /// Brings the alerts of a delivery up to date after it has waited for the nodes with a lower position, or
     /// for a retry.
@@ -132,7 +134,9 @@ struct Flush: Sendable {
     }
 
     /// The indices in `alerts(of:)` of the alerts that a delivery reports.
-    func positions(of i: Int) -> [Int] { deliveries[i].selected ?? remaining }
+    func positions(of i: Int) -> [Int] {
+        deliveries[i].inFlight?.origin?.positions ?? deliveries[i].selected ?? remaining
+    }
 
     /// The indices of the alerts that a delivery sends. Without `send_resolved`, resolved alerts go only into
     /// the log entry.
@@ -158,12 +162,7 @@ struct Flush: Sendable {
     /// alerts of a replaced flush, `snapshot` is checked instead.
     func holdsForAllDeliveries(_ condition: ([FlushAlert]) -> Bool) -> Bool {
         guard !deliveries.isEmpty else { return condition(snapshot) }
-        return deliveries.indices.allSatisfy { i in
-            guard !deliveries[i].isOutdated, let current = deliveries[i].currentSnapshot else {
-                return condition(snapshot)
-            }
-            return condition(current)
-        }
+        return deliveries.indices.allSatisfy { condition(deliveries[$0].currentSnapshot ?? snapshot) }
     }
 
     /// Returns the alerts that may leave the group: every delivery saw them as resolved, and they have not
@@ -186,15 +185,15 @@ struct Flush: Sendable {
         return minimum > .zero ? timeoutStart + minimum : nil
     }
 
-    /// The timer that runs the stages of a delivery again.
-    func retryTimer(of i: Int) -> TimerQueue.Item {
-        .retry(flush: number, delivery: i, attempt: deliveries[i].attempts)
+    /// Returns the timer that runs the stages of a delivery again. Its earlier timers become stale.
+    mutating func retryTimer(of i: Int, _ token: TimerQueue.Token) -> TimerQueue.Item {
+        deliveries[i].timer = token
+        return .retry(flush: number, delivery: i, token)
     }
 
-    /// Whether a delivery waits for this attempt, counted from 0. After the deadline there are no more
-    /// attempts.
-    func awaits(_ attempt: Int, of i: Int, at now: SteadyTime) -> Bool {
-        deadline > now && deliveries[i].state == .waiting && deliveries[i].attempts == attempt
+    /// Whether a delivery waits for another attempt. After the deadline there are no more attempts.
+    func awaitsAttempt(of i: Int, at now: SteadyTime) -> Bool {
+        deadline > now && deliveries[i].state == .waiting
     }
 
     /// Whether the group's next flush replaces it, instead of waiting until it is over.
@@ -222,11 +221,11 @@ struct Flush: Sendable {
         predatesReload = running.predatesReload && queuedIntegration != nil
         for i in deliveries.indices {
             deliveries[i].role = .former
-            if deliveries[i].isDelivering {
-                deliveries[i].keepAlerts(
-                    running.alerts(of: i), selected: running.positions(of: i), deadline: running.deadline)
-            } else {
-                deliveries[i].forgetAlerts()
+            deliveries[i].leave(
+                .init(
+                    alerts: running.alerts(of: i), positions: running.positions(of: i),
+                    deadline: running.deadline))
+            if !deliveries[i].isDelivering {
                 let restarts = running.predatesReload && queuedIntegration == nil && deliveries[i].awaitsRetry
                 if restarts || running.isExpired { deliveries[i].state = .done }
                 if case .failed = deliveries[i].state, queuedIntegration == nil {

@@ -44,7 +44,7 @@ extension Alertmanager {
             !flush.sentPositions(of: i).isEmpty
         else { return .pass }
         flush.deliveries[i].wasInBacklog = true
-        backlog.postpone(flush.retryTimer(of: i), for: id, at: now.steady)
+        backlog.postpone(flush.retryTimer(of: i, timers.nextToken()), for: id, at: now.steady)
         return .wait(until: nil)
     }
 

@@ -3,12 +3,17 @@ internal import AMText
 /// The engine's queue of timers. One that was replaced stays until it is due, so the code that handles it must
 /// check that it is still valid.
 struct TimerQueue: Sendable {
+    /// Identifies one timer. Its owner stores the token, and a timer with another one is stale.
+    struct Token: Sendable, Hashable {
+        fileprivate var number: UInt64 = 0
+    }
+
     /// What to do.
     enum Item: Sendable, Hashable {
         /// A group's timer.
         case group(index: GroupIndex, number: UInt64, timer: UInt32)
         /// Another attempt of a flush's delivery.
-        case retry(flush: UInt64, delivery: Int, attempt: Int)
+        case retry(flush: UInt64, delivery: Int, Token)
         /// The deadline of a flush.
         case deadline(flush: UInt64)
         /// Replace a running flush with one that sees the current state of the group.
@@ -19,8 +24,9 @@ struct TimerQueue: Sendable {
         case reviewSilence(number: SilenceNumber)
         /// Send the next message of a queue.
         case queue(index: Int)
-        /// Check whether a delivery has been rate limited for so long that it counts as failed.
-        case throttled(flush: UInt64, delivery: Int, attempt: Int)
+        /// Check whether a delivery has been rate limited for so long that it counts as failed. Its token is
+        /// the attempt that was rejected last.
+        case throttled(flush: UInt64, delivery: Int, DeliveryID)
         /// Write the delayed updates of repeated alerts to the journal.
         case writeRefreshes
         /// Write that the node is alive.
@@ -41,11 +47,17 @@ struct TimerQueue: Sendable {
     private var items = TimeOrderedQueue<SteadyTime, Item>()
     /// How many entries remained after the last `removeOutdated`.
     private var countAfterCleanup = 0
+    private var lastToken: Token = Token()
 
     var first: SteadyTime? { items.firstTime }
     var count: Int { items.count }
 
     mutating func add(_ item: Item, at time: SteadyTime) { items.add(item, at: time) }
+
+    mutating func nextToken() -> Token {
+        lastToken.number += 1
+        return lastToken
+    }
 
     /// Removes and returns the first entry if it is due.
     mutating func next(due now: SteadyTime) -> Item? { items.next(upTo: now)?.element }

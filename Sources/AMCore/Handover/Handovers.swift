@@ -51,7 +51,7 @@ struct Handovers: Sendable {
 
     /// Returns the notice that an attempt in flight is sending.
     func owed(by attempt: DeliveryID) -> OwedNotice? {
-        owed.first { $0.delivery.state == .delivering(attempt) }
+        owed.first { $0.delivery.inFlight?.id == attempt }
     }
 
     /// Schedules an immediate review. Call when the configuration or an override has changed.
@@ -84,7 +84,7 @@ struct Handovers: Sendable {
         }
         if let deadline = changes.nextDeadline { times.append(deadline) }
         for i in owed.indices where owed[i].delivery.state != .queued {
-            if case .delivering(let id) = owed[i].delivery.state {
+            if let id = owed[i].delivery.inFlight?.id {
                 let limit = owed[i].attemptTimeout(limits)
                 let deadline = owed[i].delivery.startedAt.steady + limit
                 if deadline <= now.steady { actions.append(.cancel(timeout(of: id, after: limit))) }

@@ -5,9 +5,10 @@ internal import AMText
 extension Alertmanager {
     /// Begins an attempt, and returns the notification, which the caller sends alone or in a bundle.
     mutating func beginAttempt(
-        of delivery: inout Delivery, sending notification: Notification, for owner: AttemptTable.Owner
+        of delivery: inout Delivery, sending notification: Notification, for owner: AttemptTable.Owner,
+        protectedUntil: SteadyTime? = nil
     ) -> Notification {
-        delivery.begin(notification.id, at: now)
+        delivery.begin(AttemptInFlight(id: notification.id, protectedUntil: protectedUntil), at: now)
         attempts.begin(notification, for: owner)
         backlog.attemptBegan(of: delivery.id, weight: notification.weight)
         var notification = notification

@@ -33,10 +33,10 @@ struct Delivery: Sendable {
         var flushAlerts: [NotifiedAlert]
     }
 
-    enum State: Sendable, Hashable {
+    enum State: Sendable, Equatable {
         /// A stage delays it, or it waits for the time of another attempt.
         case waiting
-        case delivering(DeliveryID)
+        case delivering(AttemptInFlight)
         /// It notified, or had nothing to send.
         case done
         case failed(String)
@@ -50,8 +50,9 @@ struct Delivery: Sendable {
     var state = State.waiting
     /// When the current attempt began.
     var startedAt: Now
-    /// How many attempts have ended.
+    /// How many attempts have ended, and the last of them.
     private(set) var attempts = 0
+    private(set) var lastAttempt: DeliveryID?
     /// The error message of the last failure.
     private(set) var lastFailure = ""
     private(set) var lastReason = FailureReason.contextDeadlineExceeded
@@ -73,20 +74,13 @@ struct Delivery: Sendable {
     var peersMaySendFrom = SteadyTime(nanoseconds: .min)
     /// The alerts at the delivery's last check, or nil if they are as in the flush's snapshot.
     var currentSnapshot: [Flush.FlushAlert]?
-    /// The deadline of the flush that began the attempt in flight, if another flush has replaced it.
-    private(set) var formerDeadline: SteadyTime?
-    /// No deadline ends the attempt in flight before this time. Nil if its integration has no `minAttemptTime`.
-    var protectedUntil: SteadyTime?
-    /// Whether the latest attempt has a `protectedUntil`, and was still in flight at a deadline.
-    var hasPassedDeadline: Bool = false
     /// Whether it has started over in the middle of its flush, after an attempt that the flush took over.
     var isCatchUp: Bool = false
     /// How many attempts in a row had failed when it started over. Integrations see the total, because an
     /// email waits longer for the greeting after each failure.
     var earlierAttempts: Int = 0
-    /// When its timer is due. A flush keeps the number of the one that it replaces, so the timer of an earlier
-    /// delivery may fire sooner.
-    var waitsUntil: SteadyTime?
+    /// The only timer that may resume it.
+    var timer: TimerQueue.Token?
     /// Why it notifies.
     private(set) var reason = NotifyReason.unknown
     /// The indices of the alerts in its message, or nil for all that remain in the flush.
@@ -114,10 +108,11 @@ struct Delivery: Sendable {
     var id: IntegrationID { IntegrationID(integration, of: receiver) }
     /// Whether its receiver still has the integration. A reload may have removed it during an attempt.
     var isConfigured: Bool { receiver.integration(id) != nil }
+    var inFlight: AttemptInFlight? { if case .delivering(let attempt) = state { attempt } else { nil } }
     var isDelivering: Bool { if case .delivering = state { true } else { false } }
     var awaitsRetry: Bool { state == .waiting && attempts > 0 }
     /// Whether the attempt under way has the alerts of a flush that this one replaced.
-    var isOutdated: Bool { formerDeadline != nil }
+    var isOutdated: Bool { inFlight?.origin != nil }
 
     var isOver: Bool {
         switch state {
@@ -158,9 +153,8 @@ struct Delivery: Sendable {
             ? sent : nil
     }
 
-    mutating func begin(_ id: DeliveryID, at now: Now) {
-        (state, startedAt, wasInBacklog) = (.delivering(id), now, false)
-        (hasPassedDeadline, waitsUntil) = (false, nil)
+    mutating func begin(_ attempt: AttemptInFlight, at now: Now) {
+        (state, startedAt, wasInBacklog, timer) = (.delivering(attempt), now, false, nil)
     }
 
     /// Returns when the current attempt began, according to the wall clock of `now`.
@@ -177,7 +171,7 @@ struct Delivery: Sendable {
     /// Counts the attempt in flight as ended. The caller decides what happens next.
     mutating func end(_ outcome: DeliveryOutcome) -> Attempt {
         attempts += 1
-        lastFault = outcome.fault
+        (lastAttempt, lastFault) = (outcome.id, outcome.fault)
         return Attempt(
             integration: id, number: attempts, reason: reason, alerts: sent?.alerts ?? [], outcome: outcome)
     }
@@ -192,8 +186,8 @@ struct Delivery: Sendable {
     /// Call when the notification missed its `sendDeadline` and was not sent. That does not count as an
     /// attempt.
     mutating func revertAttempt() {
-        (state, wasLate) = (.waiting, true)
         if isOutdated { forgetAlerts() }
+        (state, wasLate) = (.waiting, true)
     }
 
     mutating func awaitRetry(after failure: String, _ reason: FailureReason) {
@@ -215,13 +209,16 @@ struct Delivery: Sendable {
         if let same = new.integration(id) { integration = same } else { state = .done }
     }
 
-    /// Keeps the alerts of the attempt in flight when its flush is replaced.
-    mutating func keepAlerts(_ alerts: [Flush.FlushAlert], selected: [Int], deadline: SteadyTime) {
-        (currentSnapshot, self.selected, formerDeadline) = (alerts, selected, formerDeadline ?? deadline)
+    /// Call when its flush is replaced. An attempt in flight keeps the alerts and the deadline of `origin`,
+    /// unless an earlier flush began it.
+    mutating func leave(_ origin: @autoclosure () -> AttemptInFlight.Origin) {
+        guard var attempt = inFlight else { return forgetAlerts() }
+        attempt.origin = attempt.origin ?? origin()
+        (state, currentSnapshot, selected) = (.delivering(attempt), nil, nil)
     }
 
     /// Drops the delivery's own copy of the alerts, so that it uses the flush's snapshot.
-    mutating func forgetAlerts() { (currentSnapshot, selected, sent, formerDeadline) = (nil, nil, nil, nil) }
+    mutating func forgetAlerts() { (currentSnapshot, selected, sent) = (nil, nil, nil) }
 }
 
 /// An attempt to notify that has ended.
