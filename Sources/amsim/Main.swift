@@ -5,7 +5,7 @@ import Glibc
 /// Runs simulations and prints their errors.
 enum Program {
     private static let usage = """
-        usage: amsim SEED HOURS|slow|on-call|FEATURE [COUNT [trace]] [nodes=N] [with=SWITCH,...] [junit=FILE]
+        usage: amsim SEED HOURS|slow|queues|on-call|FEATURE [COUNT [trace]] [nodes=N] [with=SWITCH,...] [junit=FILE]
         features: \(Switch.features.map(\.rawValue).joined(separator: ", "))
         switches: \(Switch.allCases.map(\.rawValue).joined(separator: ", "))
         """

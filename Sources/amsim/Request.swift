@@ -4,6 +4,8 @@ import AMSimulation
 struct Request {
     private enum Kind {
         case hours(Double, hasSlowReceivers: Bool)
+        /// Each receiver also has an integration with a `pause`. Even seeds have slow receivers too.
+        case queues
         /// - Parameter feature: The only feature of the runs, or nil if the seed decides.
         case onCall(feature: Switch?)
     }
@@ -53,6 +55,11 @@ struct Request {
             var world = World(seed: seed, hours: hours, nodes: nodes, hasSlowReceivers: hasSlowReceivers)
             world.isTraced = isTraced
             return (world.run(), world.trace)
+        case .queues:
+            var world = World(
+                seed: seed, hours: 1, nodes: nodes, hasSlowReceivers: seed % 2 == 0, hasQueues: true)
+            world.isTraced = isTraced
+            return (world.run(), world.trace)
         case .onCall(let feature):
             let switches =
                 switches?.union([feature].compactMap(\.self)) ?? Switch.draw(seed: seed, feature: feature)
@@ -62,6 +69,7 @@ struct Request {
 
     private static func kind(_ argument: String) -> Kind? {
         if argument == "on-call" { return .onCall(feature: nil) }
+        if argument == "queues" { return .queues }
         if argument == "slow" { return .hours(1, hasSlowReceivers: true) }
         return Switch.features.first { $0.rawValue == argument }.map(Kind.onCall)
             ?? Double(argument).map { .hours($0, hasSlowReceivers: false) }

@@ -42,6 +42,8 @@ extension Checkers {
     /// and a silence once its retention has ended.
     mutating func watch(_ changes: [Change], on machine: Int, wall: Timestamp, at second: Double) {
         if case .startOver? = changes.first { watchDropped(changes, machine, wall, second) }
+        let timeInUse = machines[machine].timeInUse
+        machines[machine].retries.watch(changes, at: timeInUse)
         for change in changes {
             switch change {
             case .alert(let slot, let row):

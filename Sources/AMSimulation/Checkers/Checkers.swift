@@ -81,6 +81,7 @@ package struct Checkers: Sendable {
         var timeInUse = Timestamp.zero
         /// For each value of `timeInUse`, the second of the run at which a turn first used it.
         var turnSeconds: [Timestamp: Double] = [:]
+        var retries: RetryRecord = RetryRecord()
     }
 
     /// The failed checks, in the order of discovery.

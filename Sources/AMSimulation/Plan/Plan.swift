@@ -53,6 +53,20 @@ package struct Plan: Sendable {
         }
     }
 
+    /// Gives each receiver one more integration, which has a `pause`, and lets many attempts fail until the
+    /// faults end.
+    mutating func addQueues() {
+        faultPlan.serverErrors = 0.4
+        for i in workload.settings.indices {
+            for j in workload.settings[i].receivers.indices {
+                let index = workload.settings[i].receivers[j].integrations.count
+                var chat = IntegrationRef(kind: "webhook", index: index, sendResolved: true)
+                chat.pause = .seconds(5)
+                workload.settings[i].receivers[j].integrations.append(chat)
+            }
+        }
+    }
+
     /// A plan without random faults, for a scene. `faultsEndAt` is infinite, so that the run never undoes the
     /// faults that the scene injects.
     package init(seconds: Double, cluster: ClusterPlan, workload: Workload, seed: UInt64 = 1) {

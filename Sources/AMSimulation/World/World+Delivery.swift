@@ -17,6 +17,7 @@ extension World {
         digest.add(notification)
         checkers.check(notification, from: process.machine, at: second, silences: silences(view), view)
         checkers.check(notification, at: second, pausesIn: settings)
+        checkers.checkRetry(notification, from: process, at: second, hasPeers: isCluster)
         let now = now(process.machine)
         if now.steady < dispatchAt { checkers.fault("notified before the start delay was over at \(second)") }
         if let cluster = view.cluster, !cluster.isReady {
@@ -116,6 +117,8 @@ extension World {
 
     /// Checks that a node has waited one peer timeout for each node ahead of it before it notifies.
     private mutating func checkPosition(_ notification: Notification, _ machine: Int) {
+        // A queue starts a flush for a notification that has waited before it was queued.
+        guard notification.integration.pause == .zero else { return }
         let waited = (now(machine).wall - notification.flushedAt).inSeconds
         // Use the node's lowest position since the flush, because nodes that rejoined meanwhile were not
         // ahead of it when its wait began.

@@ -105,12 +105,14 @@ package struct World {
     /// - Parameter nodes: The number of nodes, or nil to let the seed decide.
     package init(
         seed: UInt64, hours: Double, nodes: Int? = nil, hasSlowReceivers: Bool = false,
+        hasQueues: Bool = false,
         injectedBug: InjectedBug? = nil
     ) {
         var random = SeededRandom(seed: seed)
         var plan = Plan(seed: seed, hours: hours, using: &random, nodes: nodes)
         plan.injectedBug = injectedBug
         if hasSlowReceivers { plan.slowDownReceivers() }
+        if hasQueues { plan.addQueues() }
         self.init(plan, random)
     }
 
