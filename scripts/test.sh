@@ -84,6 +84,7 @@ check_simulation() {
     run_tests "simulation: seeds 3 to 40, 2 h each" simulate "$amsim" 2 3 40
     run_tests "simulation: on-call seeds 5 to 120" simulate "$amsim" on-call 5 120
     run_tests "simulation: slow receivers, seeds 1 to 20" simulate "$amsim" slow 1 20
+    run_tests "simulation: queues, seeds 1 to 10" simulate "$amsim" queues 1 10
     run_tests "simulation: storm seeds 1 to 3" simulate "$amsim" storm 1 3
 }
 

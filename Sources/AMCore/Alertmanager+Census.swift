@@ -68,8 +68,13 @@ extension Alertmanager {
             if group.queued.contains(where: { queues[group.itemID($0, in: groupIndex)] == nil }) {
                 faults.append("group \(groupIndex) names a queue that does not contain it")
             }
-            if let flush = group.flush, tables.flushes[flush] == nil {
+            if group.flushes.contains(where: { tables.flushes[$0] == nil }) {
                 faults.append("group \(groupIndex) names a flush that does not exist")
+            }
+            let unfinished = tables.flushes(of: groupIndex).flatMap(\.deliveries).filter { !$0.isOver }.map(
+                \.id)
+            if Set(unfinished).count < unfinished.count {
+                faults.append("group \(groupIndex) has two deliveries to one integration")
             }
             for slot in group.alerts where tables.alerts.slots[slot]?.groups.contains(groupIndex) != true {
                 faults.append("group \(groupIndex) contains an alert that does not know it")
@@ -79,12 +84,15 @@ extension Alertmanager {
             }
         }
         // any order, the faults are sorted at the end
-        for (_, flush) in tables.flushes where tables.groups.slots[flush.group]?.flush != flush.number {
+        for (_, flush) in tables.flushes
+        where tables.groups.slots[flush.group]?.flushes.contains(flush.number) != true {
             faults.append("flush \(flush.number) belongs to no group")
         }
         // any order, the faults are sorted at the end
         for (id, attempt) in attempts.inFlight {
-            guard case .flush(let number, _) = attempt.owner, tables.flushes[number] == nil else { continue }
+            guard case .group(let group) = attempt.owner,
+                tables.findDelivery(in: group, where: { $0.inFlight?.id == id }) == nil
+            else { continue }
             faults.append("delivery \(id.number) belongs to no flush")
         }
         for (index, queue) in queues.all.enumerated() {

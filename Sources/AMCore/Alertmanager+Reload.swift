@@ -36,7 +36,7 @@ extension Alertmanager {
         if !keepsInhibition { replaceInhibition(new) }
         guard !tables.routes.routesAlike(old) else {
             // Every alert keeps its route. Only receivers, intervals and templates can have changed.
-            for index in tables.groups.slots.indices { refreshFlush(index) }
+            refreshFlushes()
             return restartTimersAfterReload()
         }
         replaceRouter()
@@ -54,7 +54,7 @@ extension Alertmanager {
             abandon(index)
         }
         tables.groups.renumberRoutes { moved[$0] ?? 0 }
-        for index in tables.groups.slots.indices { refreshFlush(index) }
+        refreshFlushes()
         rerouteAlerts(prepared?.generation == generation ? prepared : nil)
         regrouping = Regrouping(moves: moves(wasGrouped: wasGrouped, known: Set(moved.values)))
         regroup()
@@ -90,7 +90,9 @@ extension Alertmanager {
     /// Drops a group whose route is gone, and cancels its flush. Whatever was still to be sent is left to the
     /// groups that its alerts move to.
     private mutating func abandon(_ group: GroupIndex) {
-        if let number = tables.groups[group].flush, var flush = tables.flushes.removeValue(forKey: number) {
+        for var flush in tables.flushes(of: group) {
+            tables.flushes[flush.number] = nil
+            tracer.flushEnded(flush.number, at: now.wall)
             for i in flush.deliveries.indices where !flush.deliveries[i].isOver {
                 cancelAttempt(&flush, i, .contextCanceled)
                 counters[flush.deliveries[i].id].failed[.contextCanceled, default: 0] += 1
@@ -101,11 +103,15 @@ extension Alertmanager {
         dropGroup(group)
     }
 
-    /// Gives a group's running flush the new configuration, and ends its deliveries to removed integrations.
-    private mutating func refreshFlush(_ group: GroupIndex) {
-        guard let number = tables.groups.slots[group]?.flush, var flush = tables.flushes[number] else {
-            return
+    private mutating func refreshFlushes() {
+        for group in tables.groups.slots.indices {
+            for number in tables.groups.slots[group]?.flushes ?? [] { refreshFlush(number, of: group) }
         }
+    }
+
+    /// Gives a running flush the new configuration, and ends its deliveries to removed integrations.
+    private mutating func refreshFlush(_ number: UInt64, of group: GroupIndex) {
+        guard var flush = tables.flushes[number] else { return }
         let entry = tables.routes.entries[tables.groups[group].route]
         flush.repeatInterval = entry.route.repeatInterval
         if flush.awaitsCluster {
@@ -123,8 +129,7 @@ extension Alertmanager {
                 cancelAttempt(&flush, i, .contextCanceled)
             {
                 tables.groups[group].markMissed(of: flush, i)
-                flush.deliveries[i].forgetAlerts()
-                flush.deliveries[i].awaitRetry(after: "context canceled", .contextCanceled)
+                flush.interrupt(i)
             }
             // The first flush after the reload replaces a delivery that waits for a retry. That delivery will
             // never succeed, so count it as failed in the metrics now.

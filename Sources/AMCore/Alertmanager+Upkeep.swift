@@ -33,6 +33,7 @@ extension Alertmanager {
         counters.silenceMaintenance += 1
         counters.logMaintenance += 1
         collectSilences()
+        tables.replacedResolutions.removeExpired(at: now.steady)
         counters.forgetReceivers(except: tables.routes.receiverNames)
         let living = keysInUse()
         let recent = recentEntries

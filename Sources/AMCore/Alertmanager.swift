@@ -294,8 +294,12 @@ package struct Alertmanager: Sendable {
         switch item {
         case .group(let index, let number, let timer):
             tables.groups.slots[index].map { $0.number == number && $0.timer == timer } ?? false
-        case .retry(let flush, _, _), .throttled(let flush, _, _), .deadline(let flush), .renewal(let flush):
-            tables.flushes[flush] != nil
+        case .retry(let group, let token): tables.findDelivery(in: group) { $0.timer == token } != nil
+        case .throttled(let group, let id): tables.findDelivery(in: group) { $0.lastAttempt == id } != nil
+        case .attemptDeadline(let group, let id):
+            tables.findDelivery(in: group) { $0.inFlight?.id == id } != nil
+        case .deadline(let flush): tables.flushes[flush] != nil
+        case .renewal(let group): tables.groups.slots[group]?.isFlushing == true
         case .regroup: regrouping != nil
         case .reviewGroup(let index): onCall.awaitsReview(group: index)
         case .reviewSilence(let number): onCall.awaitsReview(silence: number)
@@ -310,8 +314,9 @@ package struct Alertmanager: Sendable {
         let group: GroupIndex? =
             switch item {
             case .group(let index, _, _), .reviewGroup(let index): index
-            case .retry(let flush, _, _), .deadline(let flush), .renewal(let flush):
-                tables.flushes[flush]?.group
+            case .retry(let index, _), .attemptDeadline(let index, _), .renewal(let index):
+                isCurrent(item) ? index : nil
+            case .deadline(let flush): tables.flushes[flush]?.group
             case .queue(let index): queues.awaitsTimer(index) ? queues.all[index].items.first?.group : nil
             default: nil
             }
@@ -322,16 +327,19 @@ package struct Alertmanager: Sendable {
     private mutating func fireTimer(_ item: TimerQueue.Item, hasWaited: Bool = false) {
         switch item {
         case .group(let index, _, _): if isCurrent(item) { groupIsDue(index, item, hasWaited: hasWaited) }
-        case .retry(let flush, let i, let token):
-            if tables.flushes[flush]?.deliveries[i].timer == token { retry(flush, i) }
-        case .renewal(let flush): renewFlush(flush)
+        case .retry(let group, let token):
+            if let (flush, i) = tables.findDelivery(in: group, where: { $0.timer == token }) {
+                retry(flush, i)
+            }
+        case .renewal(let group): renewFlush(group)
+        case .attemptDeadline(let group, let id): attemptDeadlinePassed(id, in: group)
         case .deadline(let flush): deadlinePassed(flush)
         case .reviewGroup(let index): sendToOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))
         case .reviewSilence(let number): sendToOnCall(.silenceIsDue(number, nodeCondition))
         case .queue(let index): queueIsDue(index)
-        case .throttled(let number, let i, let attempt):
-            if let flush = tables.flushes[number], flush.deliveries[i].lastAttempt == attempt,
-                flush.awaitsAttempt(of: i, at: now.steady)
+        case .throttled(let group, let id):
+            if let (number, i) = tables.findDelivery(in: group, where: { $0.lastAttempt == id }),
+                let flush = tables.flushes[number], flush.awaitsAttempt(of: i, at: now.steady)
             {
                 checkThrottled(flush, i)
             }

@@ -14,6 +14,7 @@ struct Tables: Sendable {
     var silences = SilenceTable()
     var inhibition: InhibitionRules
     var notificationLog = NotificationLog()
+    var replacedResolutions: ReplacedResolutions = ReplacedResolutions()
     /// The running flushes by number. A flush is removed from here while the engine works on it.
     var flushes: [UInt64: Flush] = [:]
     /// Decides when an expired alert counts as resolved. Only a node that shares alerts changes the default.
@@ -39,8 +40,21 @@ struct Tables: Sendable {
 
     func logEntries(of group: GroupIndex) -> [LogEntry] { logEntries(of: key(of: group), route(of: group)) }
 
-    /// The running flush of a group.
+    /// The running flush of a group that is for all its integrations.
     func flush(of group: GroupIndex) -> Flush? { groups[group].flush.flatMap { flushes[$0] } }
+
+    /// All running flushes of a group, oldest first.
+    func flushes(of group: GroupIndex) -> [Flush] { groups[group].flushes.compactMap { flushes[$0] } }
+
+    /// Finds a delivery in the running flushes of a group. The group may be gone.
+    func findDelivery(in group: GroupIndex, where condition: (Delivery) -> Bool) -> (
+        flush: UInt64, index: Int
+    )? {
+        for number in groups.slots[group]?.flushes ?? [] {
+            if let index = flushes[number]?.deliveries.firstIndex(where: condition) { return (number, index) }
+        }
+        return nil
+    }
 
     /// The alerts that running flushes refer to. After a reload, an alert may have left the flush's group.
     var flushedSlots: SlotSet {

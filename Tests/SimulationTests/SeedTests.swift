@@ -28,6 +28,14 @@ import Testing
         }
     }
 
+    @Test(.long, arguments: 0..<4 as Range<UInt64>)
+    func `a queue leaves the other integrations alone`(batch: UInt64) {
+        for seed in batch * 25 + 1...batch * 25 + 25 {
+            var world = World(seed: seed, hours: 1, hasSlowReceivers: seed % 2 == 0, hasQueues: true)
+            #expect(world.run().faults == [], "seed \(seed)")
+        }
+    }
+
     /// In this run an attempt hangs for 232 s, the clock goes back, and a silence is created before the retry.
     @Test(.long) func `a retry is not judged by a silence that is newer than its flush`() {
         var world = World(seed: 571, hours: 4)

@@ -191,7 +191,13 @@ extension Alertmanager {
         }
         NextEntry.complete(
             ofPeer: &entry, watched: onCall.watches.groups(withKey: entry.key.groupKey), tables)
+        let replaced = tables.notificationLog[entry.key]
         guard write(entry, isShared: false) else { return false }
+        if let replaced, positionWait > .zero {
+            // A delivery may also wait for this node's time slot, or for a retry.
+            let life = positionWait + options.limits.maxRetryDelay
+            tables.replacedResolutions.add(replaced, at: now.steady, keptFor: life)
+        }
         sendToOnCall(.entryMerged(entry.key))
         sendToQueue(about: entry)
         heartbeats.entryMerged(entry, at: now)

@@ -40,11 +40,13 @@ extension Alertmanager {
     /// Removes the resolved alerts from the group of a flush that is over or is replaced. An alert stays while
     /// an integration has yet to report it, which is when:
     /// - the flush has failed, or has postponed the resolution until senders have repeated their alerts;
-    /// - the notification waits in a queue, or its delivery continues in the next flush;
+    /// - the notification waits in a queue, or its delivery continues in another flush;
+    /// - the flush is partial, and another one is running, which may be paging for the alert;
     /// - on-call keeps the alert for `notify_resolved_when_muted`, or for a receiver that gets a single
     ///   message when all its alerts are resolved.
     mutating func releaseResolvedAlerts(after flush: Flush) {
-        let resolved = flush.keepsResolvedAlerts ? [] : flush.releaseCandidates(tables)
+        let keepsAll = flush.keepsResolvedAlerts || flush.isPartial && tables.groups[flush.group].isFlushing
+        let resolved = keepsAll ? [] : flush.releaseCandidates(tables)
         var reported = Set<AlertSlot>()
         if flush.failure == nil {
             reported = resolved

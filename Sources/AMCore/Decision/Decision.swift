@@ -101,7 +101,12 @@ enum Decision: Sendable {
             }
             var earlier = knowledge
             earlier.addResolved(beforeWait.reported + returned.map(\.0.hash))
-            guard PartTally(earlier, beforeWait.alerts, rules).message != nil else {
+            // Nor is an alert that fired then, and whose resolution a peer has reported since.
+            // Scene: `the third node repeats nothing of the messages that it has waited for`
+            let before = zip(beforeWait.alerts, alerts).map { then, now in
+                now.standing.isResolved && knowledge[now.hash] == .resolved ? now : then
+            }
+            guard PartTally(earlier, before, rules).message != nil else {
                 return .leaveToNextFlush
             }
         }

@@ -20,6 +20,8 @@ extension Flush {
             return .nothing
         }
         var knowledge = ReceiverKnowledge(entry)
+        // Scene: `the third node repeats nothing of the messages that it has waited for`
+        knowledge.addResolved(self.alerts(reportedBy: tables.replacedResolutions[logKey(of: i)], tables))
         knowledge.wasPartlyNotified = wasPartlyNotified
         knowledge.hasMissedPage = tables.groups[group].missed.contains(delivery.id)
         if delivery.integration.notifySilenced {
@@ -28,7 +30,9 @@ extension Flush {
         var beforeWait: Decision.BeforeWait?
         if delivery.currentSnapshot != nil || !delivery.resolvedBeforeWait.isEmpty {
             beforeWait = .init(
-                alerts: facts(of: snapshot, for: delivery.receiver, tables.gapTracker),
+                alerts: facts(
+                    of: snapshotWithInterruptedPages(of: i) ?? snapshot, for: delivery.receiver,
+                    tables.gapTracker),
                 reported: delivery.resolvedBeforeWait)
         }
         return Decision.make(

@@ -26,10 +26,13 @@ enum IncidentEvent {
         switch self {
         case .flushBegan(let flush):
             return tables.entries(of: flush.group, after: flush.endsHiddenBySilences(tables))
+                .filter { flush.isFor($0.key.integrationID) }
         case .flushEnded(let flush):
+            // A partial flush amends only its own entry. Another integration may be waiting with the alert as
+            // firing, and would take it for a new incident.
             return tables.entries(of: flush.group, after: flush.ends(tables, at: now)) {
                 flush.postdatedEntries[$0.key] == $0.timestamp ? flush.begin(by: now) : $0.timestamp
-            }
+            }.filter { flush.isFor($0.key.integrationID) }
         case .restored(let group):
             // The node may have been killed while a resolved notification was in flight, which may have
             // arrived. Amend now: if the alert fires again before the first flush after the restart, no flush

@@ -10,11 +10,11 @@ extension Alertmanager {
             case .drop:
                 if flush.deliveries[i].awaitsRetry { retryDropped(flush.deliveries[i], of: flush.group) }
                 flush.deliveries[i].state = .done
-            case .leaveInQueue: flush.deliveries[i].state = .queued
+            case .leaveInQueue: flush.deliveries[i].state = .deferred
             case .wait(let until): delay(&flush, i, until: until)
             case .send(var notification):
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
-                let (owner, end) = (AttemptTable.Owner.flush(flush.number, i), flush.protectionEnd(of: i))
+                let (owner, end) = (AttemptTable.Owner.group(flush.group), flush.protectionEnd(of: i))
                 let begun = beginAttempt(
                     of: &flush.deliveries[i], sending: notification, for: owner, protectedUntil: end)
                 if flush.isRequestedByQueue(i) { flush.queueCall = .fulfilled(begun) } else { send(begun) }
@@ -44,8 +44,9 @@ extension Alertmanager {
     }
 
     /// Handles the outcome of an attempt.
-    mutating func settleAttempt(_ outcome: DeliveryOutcome, ofFlush number: UInt64, _ i: Int) {
-        guard let inFlight = tables.flushes[number]?.deliveries[i].inFlight,
+    mutating func settleAttempt(_ outcome: DeliveryOutcome, in group: GroupIndex) {
+        guard let (number, i) = tables.findDelivery(in: group, where: { $0.inFlight?.id == outcome.id }),
+            let inFlight = tables.flushes[number]?.deliveries[i].inFlight,
             var flush = tables.flushes.removeValue(forKey: number)
         else { return }
         guard let attempt = endAttempt(of: &flush.deliveries[i], outcome) else {
@@ -55,12 +56,15 @@ extension Alertmanager {
         events?.attemptEnded(attempt, of: flush, i, tables)
         switch outcome.result {
         case .delivered(let keep):
-            record(&flush, i, keep: keep)
+            let (lagsBehind, line) = (
+                flush.lagsBehind(i),
+                flush.success(of: i, seconds: outcome.seconds, tables, from: options.logLevel)
+            )
             tables.groups[flush.group].setLastSuccess(of: flush, i, at: now.wall)
+            record(&flush, i, keep: keep)
             sendToOnCall(.delivered(flush.deliveries[i].id, group: flush.group))
-            if let line = flush.success(of: i, seconds: outcome.seconds, tables, from: options.logLevel) {
-                log(line)
-            }
+            if let line { log(line) }
+            if lagsBehind { catchUp(&flush, i) }
         case .failed(let text, let mayRetry, let reason):
             if outcome.hasReachedSome {
                 let key = flush.logKey(of: i)
@@ -74,8 +78,8 @@ extension Alertmanager {
             } else {
                 fail(&flush, i, flush.deliveries[i].finalFailure(text, mayRetry: mayRetry), reason)
             }
+            if inFlight.origin != nil { continueAfterLateFailure(&flush, i, of: inFlight, outcome) }
         }
-        if inFlight.origin != nil { catchUp(&flush, i, after: inFlight, outcome) }
         settle(flush)
     }
 
@@ -110,7 +114,7 @@ extension Alertmanager {
         else { return }
         let waited = max(.zero, now.wall - max(since, queues.throttled.since(delivery.id, at: now.wall)))
         guard waited < patience else { return sendToOnCall(.attemptFailed(delivery, group: flush.group)) }
-        let timer = TimerQueue.Item.throttled(flush: flush.number, delivery: i, attempt)
+        let timer = TimerQueue.Item.throttled(group: flush.group, attempt)
         timers.add(timer, at: now.steady + (patience - waited))
     }
 
@@ -134,27 +138,24 @@ extension Alertmanager {
         tracer.deliveryEnded(flush, i, at: now.wall)
     }
 
-    /// Call when an attempt has ended, if its flush was replaced during the attempt. The delivery switches to
-    /// the alerts of the new flush. If its integration is still configured, it starts over after a success.
-    /// It also does after a final failure, unless the attempt was in time and a queue has started the new flush.
-    private mutating func catchUp(
-        _ flush: inout Flush, _ i: Int, after attempt: AttemptInFlight, _ outcome: DeliveryOutcome
+    /// Call when an outdated attempt has failed. The delivery switches to the alerts of this flush, and starts
+    /// over if the failure was final. It does not decide afresh, which would lose the page of an alert that has
+    /// resolved since the flush began.
+    private mutating func continueAfterLateFailure(
+        _ flush: inout Flush, _ i: Int, of attempt: AttemptInFlight, _ outcome: DeliveryOutcome
     ) {
         flush.deliveries[i].forgetAlerts()
+        flush.resumeInterruptedPages(of: i, tables)
         let old = flush.deliveries[i]
-        guard old.isConfigured, !flush.isExpired else { return }
+        guard case .failed(let text) = old.state, old.isConfigured, !flush.isExpired else { return }
+        // Start over even if the receiver has rejected the old message. The cause may be a template that a
+        // reload has corrected, and this flush has not made an attempt yet.
+        log(flush.failing(text))
         var new = Delivery(
             receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now)
         new.isCatchUp = true
-        if case .failed(let text) = old.state, flush.queuedIntegration == nil || attempt.hasPassedDeadline {
-            // Start over even if the receiver has rejected the old message. The cause may be a template that
-            // a reload has corrected, and the new flush has not made an attempt yet.
-            log(flush.failing(text))
-            if now.steady < attempt.protectedUntil ?? now.steady {
-                new.earlierAttempts = old.earlierAttempts + old.attempts
-            }
-        } else if old.state != .done {
-            return
+        if now.steady < attempt.protectedUntil ?? now.steady {
+            new.earlierAttempts = old.earlierAttempts + old.attempts
         }
         flush.deliveries[i] = new
         // A queue applies the service's `Retry-After` itself.
@@ -196,7 +197,7 @@ extension Alertmanager {
                 ?? entry
         }
         onCall.complete(&entry, of: flush, i, replacing: replaced, tables, at: now.wall)
-        if flush.deliveries[i].isOutdated { flush.postdatedEntries[key] = entry.timestamp }
+        if flush.lagsBehind(i) { flush.postdatedEntries[key] = entry.timestamp }
         tracer.entryWritten(entry, flush, i, at: now.wall)
         if write(entry) { addRecentNotification(entry, flush, replaced: replaced) }
     }

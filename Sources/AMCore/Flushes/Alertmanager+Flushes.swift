@@ -9,57 +9,77 @@ extension Alertmanager {
     ///   drift away from theirs.
     mutating func beginFlush(_ group: GroupIndex, late: GoDuration = .zero) {
         guard regrouping == nil else { return schedule(group, in: options.limits.slicePause) }
+        // A flush that waits for the cluster cannot take over attempts.
+        if tables.groups[group].isFlushing, cluster?.isDelayingNotifications == true {
+            return schedule(group, in: options.limits.reviewDelay)
+        }
         tables.groups[group].isOverdue = false
         tables.groups[group].wasFlushed = true
         schedule(group, in: timeToNextFlush(of: group, late: late))
         if let flush = makeFlush(group) { settle(flush) }
     }
 
-    /// Replaces a running flush by one that sees the group as it is now.
-    mutating func renewFlush(_ number: UInt64) {
-        guard let group = tables.flushes[number]?.group else { return }
+    /// Replaces the running flushes of a group by one that sees the group as it is now.
+    mutating func renewFlush(_ group: GroupIndex) {
+        guard tables.groups.slots[group]?.isFlushing == true else { return }
         guard regrouping == nil, cluster?.isDelayingNotifications != true else {
-            return timers.add(.renewal(flush: number), at: now.steady + options.limits.reviewDelay)
+            return timers.add(.renewal(group: group), at: now.steady + options.limits.reviewDelay)
         }
         if let flush = makeFlush(group) { settle(flush) }
     }
 
-    /// Starts a flush and runs it as far as it can go. The caller must pass it to `settle`.
-    /// - Parameter queuedIntegration: If a queue starts the flush to build its next message, the one integration that
-    ///   the flush is for.
+    /// Starts a flush for all integrations, which replaces the group's running flushes, and runs it as far as it
+    /// can go. The caller must pass it to `settle`.
     /// - Returns: The flush, or nil if the group is empty.
-    mutating func makeFlush(_ group: GroupIndex, for queuedIntegration: IntegrationID? = nil) -> Flush? {
+    mutating func makeFlush(_ group: GroupIndex) -> Flush? {
         // An empty group needs no flush, unless a reload has moved its alerts away while a flush waited for a
         // retry. Then a new flush must replace that one to end it.
-        guard !tables.groups[group].alerts.isEmpty || tables.flush(of: group)?.predatesReload == true else {
-            return nil
+        guard
+            !tables.groups[group].alerts.isEmpty
+                || tables.flushes(of: group).contains(where: \.predatesReload)
+        else { return nil }
+        endWaitingCatchUps(of: group)
+        let running = tables.groups[group].flushes.compactMap { tables.flushes.removeValue(forKey: $0) }
+        for replaced in running { retire(replaced) }
+        var flush = newFlush(of: group)
+        for replaced in running { flush.takeOver(replaced) }
+        (tables.groups[group].flush, tables.groups[group].partialFlushes) = (flush.number, [])
+        start(&flush)
+        return flush
+    }
+
+    /// Call before another flush takes over the deliveries of a running one.
+    private mutating func retire(_ running: Flush) {
+        guard !running.isExpired else { return }
+        if let failure = running.failure { log(running.failing(failure)) }
+        tracer.flushEnded(running.number, at: now.wall)
+        // An attempt keeps its deadline. Otherwise a reload every few minutes would keep a hung request alive
+        // forever, and block the next notification.
+        for attempt in running.deliveries.compactMap(\.inFlight) where attempt.origin == nil {
+            timers.add(.attemptDeadline(group: running.group, attempt.id), at: running.deadline)
         }
-        let running = tables.groups[group].flush.flatMap { tables.flushes.removeValue(forKey: $0) }
-        if let running, !running.isExpired {
-            // The flush of a queue keeps the failed deliveries, and any other starts them over.
-            if queuedIntegration == nil, let failure = running.failure { log(running.failing(failure)) }
-            // If a flush passes on an attempt that it has taken over itself, no flush of the group may ever end.
-            // Scene: `resolved alerts leave the group although an email is always in flight`
-            if running.deliveries.contains(where: \.isOutdated) {
-                releaseResolvedAlerts(after: running)
-            } else {
-                amendLog(after: .flushEnded(running))
-            }
+        // If a flush passes on an attempt that it has taken over itself, no flush of the group may ever end.
+        // Scene: `resolved alerts leave the group although an email is always in flight`
+        if running.deliveries.contains(where: \.isOutdated) {
+            releaseResolvedAlerts(after: running)
+        } else {
+            amendLog(after: .flushEnded(running))
         }
-        var flush = Flush(nextFlush, of: group, tables, at: now, positionWait: positionWait, options.limits)
-        nextFlush += 1
-        if queuedIntegration != nil {
-            (flush.queuedIntegration, flush.queueCall) = (queuedIntegration, .open)
-        }
-        if let running { flush.takeOver(running) }
-        tables.groups[group].flush = flush.number
-        tables.groups[group].keyHash = TextHash.of(flush.groupKey)
+    }
+
+    /// Returns a new flush with the alerts of a group as they are now.
+    mutating func newFlush(of group: GroupIndex) -> Flush {
+        defer { nextFlush += 1 }
+        return Flush(nextFlush, of: group, tables, at: now, positionWait: positionWait, options.limits)
+    }
+
+    /// Reports the start of a new flush, and runs its stages.
+    mutating func start(_ flush: inout Flush) {
+        tables.groups[flush.group].keyHash = TextHash.of(flush.groupKey)
         if options.logLevel <= .debug { log(flush.beginning(tables)) }
         tracer.flushBegan(flush, tables, at: now.wall)
         events?.flushBegan(flush, tables, at: now.wall)
         passGroupStages(&flush)
-        if !flush.isOver { timers.add(.deadline(flush: flush.number), at: flush.deadline) }
-        return flush
     }
 
     /// Runs the group stages, starting at the one at which the flush waited. The last one begins the deliveries.
@@ -87,6 +107,7 @@ extension Alertmanager {
             }
             flush.stage += 1
         }
+        if !flush.isOver { timers.add(.deadline(flush: flush.number), at: flush.deadline) }
         events?.flushPassedMutes(flush, tables)
         shadow?.flushPassedMutes(flush)
         tables.groups[flush.group].setStates(of: flush, unmuted: active)
@@ -109,24 +130,22 @@ extension Alertmanager {
         let group = flush.group
         if let failure = flush.failure { log(flush.failing(failure)) }
         guard !flush.isExpired else { return }
-        tables.groups[group].hasFailed = flush.failure != nil
-        tracer.flushEnded(of: group, hasFailed: tables.groups[group].hasFailed, at: now.wall)
+        // The success of a partial flush says nothing about the other integrations.
+        if flush.failure != nil || !flush.isPartial { tables.groups[group].hasFailed = flush.failure != nil }
+        tracer.flushEnded(flush.number, hasFailed: flush.failure != nil, at: now.wall)
         for id in queues.idleIntegrations(after: flush, tables) { withdraw(id, of: group) }
         releaseResolvedAlerts(after: flush)
     }
 
-    /// Ends a flush, and drops its group if no alert is left.
+    /// Ends a flush, and drops its group if no alert and no flush is left.
     private mutating func endFlush(_ flush: Flush) {
         let group = flush.group
-        tables.groups[group].flush = nil
+        tables.groups[group].forgetFlush(flush.number)
         conclude(flush)
-        if tables.groups[group].alerts.isEmpty {
-            dropGroup(group)
-            return
-        }
+        if tables.groups[group].isSpent { return dropGroup(group) }
         awaitFirstPostIfDrained(group)
         writeGroup(group, labels: flush.groupLabels)
-        if tables.groups[group].isOverdue { beginFlush(group) }
+        if tables.groups[group].isOverdue, !flush.isPartial { beginFlush(group) }
     }
 }
 

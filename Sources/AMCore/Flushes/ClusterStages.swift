@@ -68,7 +68,7 @@ extension Alertmanager {
         let waiting = tables.flushes.values.filter(\.awaitsCluster).map(\.number).sorted()
         for number in waiting {
             guard var flush = tables.flushes.removeValue(forKey: number) else { continue }
-            flush.resume(tables, at: now)
+            flush.resume(tables, at: now, positionWait: positionWait)
             passGroupStages(&flush)
             settle(flush)
         }

@@ -20,7 +20,7 @@ struct Flush: Sendable {
     }
 
     /// The sequence number of the flush, counted from 1.
-    var number: UInt64
+    let number: UInt64
     /// The group's index in the group table, which a later group may reuse, and its number, which is never
     /// reused.
     var group: GroupIndex
@@ -28,11 +28,12 @@ struct Flush: Sendable {
     var groupKey: String
     var groupLabels: LabelSet
     var startedAt: Now
-    var deadline: SteadyTime
+    /// It has no effect while the flush waits for the cluster.
+    private(set) var deadline: SteadyTime
     /// The time from which its deadline and those of its attempts count: its start, plus `positionWait`.
-    private let timeoutStart: SteadyTime
+    private var timeoutStart: SteadyTime
     /// How long this node waits for the nodes before it, by its position when the flush began.
-    let positionWait: GoDuration
+    private(set) var positionWait: GoDuration
     var repeatInterval: GoDuration
     var routeLabels: LabelSet
     var muteTimeIntervals: [String]
@@ -48,8 +49,8 @@ struct Flush: Sendable {
     /// attempt has dated them later.
     var postdatedEntries: [LogKey: Timestamp] = [:]
     var plan = FlushPlan.ordinary
-    /// The integration whose queue started this flush, or nil if the flush is for all integrations.
-    var queuedIntegration: IntegrationID?
+    /// The integration of a partial flush, or nil if the flush is for all integrations.
+    var onlyIntegration: IntegrationID?
     var queueCall = QueueCall.closed
     /// One for each integration of its receivers; empty until the flush reaches them.
     var deliveries: [Delivery] = []
@@ -57,8 +58,6 @@ struct Flush: Sendable {
     var stage = 0
     /// Whether the flush is waiting, at the next of these stages, for the node to learn the cluster's state.
     var awaitsCluster = false
-    /// Why the flush failed as a whole, or nil if it did not.
-    var waitFailure: String?
     /// Whether its deliveries began under an earlier configuration.
     var predatesReload = false
     /// Whether its deadline has passed, and it only holds attempts for the next flush to take over.
@@ -85,9 +84,13 @@ struct Flush: Sendable {
     }
 
     /// Ends the wait for the cluster. Nothing was decided yet, so the flush uses the current state of the
-    /// group, including the alerts and silences that have arrived from peers meanwhile.
-    mutating func resume(_ tables: Tables, at now: Now) {
-        (awaitsCluster, startedAt) = (false, now)
+    /// group, including the alerts and silences that have arrived from peers meanwhile. It also takes its
+    /// position and deadline now, because a starting node did not know its peers.
+    mutating func resume(_ tables: Tables, at now: Now, positionWait: GoDuration) {
+        let timeout = deadline - timeoutStart
+        (awaitsCluster, startedAt, self.positionWait) = (false, now, positionWait)
+        timeoutStart = now.steady + positionWait
+        deadline = timeoutStart + timeout
         snapshot = [FlushAlert](AlertOrder.sorted(tables.groups[group].alerts, tables), tables, at: now.wall)
         remaining = Array(snapshot.indices)
     }
@@ -95,42 +98,6 @@ struct Flush: Sendable {
     /// The alerts as a delivery sees them. They are parallel to `snapshot`, unless its attempt is outdated.
     func alerts(of i: Int) -> [FlushAlert] {
         deliveries[i].inFlight?.origin?.alerts ?? deliveries[i].currentSnapshot ?? snapshot
-    }
-
-    /// Brings the alerts of a delivery up to date after it has waited for the nodes with a lower position, or
-    /// for a retry.
-    mutating func updateAlerts(of i: Int, _ tables: Tables, at now: Timestamp) {
-        let before = alerts(of: i)
-        var handled: Set<UInt64>?
-        var current: [FlushAlert]?
-        for (position, alert) in before.enumerated() {
-            let (times, life) = (tables.alerts[alert.slot].times, tables.life(of: alert.slot, at: now))
-            guard (life == .resolved) != alert.isResolved || times != alert.times else { continue }
-            // If a firing alert has ended during the wait, for example while the receiver was down, keep it
-            // as firing. Its page is still due, as in Alertmanager, unless the log shows that a peer has
-            // handled it.
-            // Scene: `a page is retried although its alert has resolved`
-            if alert.mayPage, life != .firing {
-                handled = handled ?? handledAlerts(of: i, tables)
-                guard handled?.contains(alert.hash) == true else { continue }
-            }
-            if current == nil { current = before }
-            current?[position] = FlushAlert(hash: alert.hash, times: times, slot: alert.slot, life: life)
-        }
-        if let current { deliveries[i].currentSnapshot = current }
-    }
-
-    /// Hashes of the alerts that need no first page from a delivery: the receiver has them as firing, or was
-    /// notified of their resolution. A resolution does not count if it was logged before the alert ended and
-    /// before this flush began, because it belongs to the previous incident.
-    private func handledAlerts(of i: Int, _ tables: Tables) -> Set<UInt64> {
-        guard let entry = tables.notificationLog[logKey(of: i)] else { return [] }
-        let resolved = Set(entry.resolved)
-        let ended = snapshot.filter {
-            resolved.contains($0.hash)
-                && entry.timestamp >= min(tables.alerts[$0.slot].times.endsAt, startedAt.wall)
-        }
-        return Set(entry.firing + ended.map(\.hash))
     }
 
     /// The indices in `alerts(of:)` of the alerts that a delivery reports.
@@ -145,7 +112,8 @@ struct Flush: Sendable {
         return sendsResolved ? positions(of: i) : positions(of: i).filter { !alerts[$0].isResolved }
     }
 
-    func isFor(_ id: IntegrationID) -> Bool { queuedIntegration == nil || queuedIntegration == id }
+    var isPartial: Bool { onlyIntegration != nil }
+    func isFor(_ id: IntegrationID) -> Bool { onlyIntegration == nil || onlyIntegration == id }
 
     /// Hashes of the alerts that a delivery reports as firing, or as resolved.
     func hashes(_ i: Int, resolved: Bool) -> [UInt64] {
@@ -188,7 +156,7 @@ struct Flush: Sendable {
     /// Returns the timer that runs the stages of a delivery again. Its earlier timers become stale.
     mutating func retryTimer(of i: Int, _ token: TimerQueue.Token) -> TimerQueue.Item {
         deliveries[i].timer = token
-        return .retry(flush: number, delivery: i, token)
+        return .retry(group: group, token)
     }
 
     /// Whether a delivery waits for another attempt. After the deadline there are no more attempts.
@@ -197,14 +165,13 @@ struct Flush: Sendable {
     }
 
     /// Whether the group's next flush replaces it, instead of waiting until it is over.
-    var isReplaceable: Bool { queuedIntegration != nil || predatesReload || isExpired }
+    var isReplaceable: Bool { predatesReload || isExpired }
     var isDelivering: Bool { deliveries.contains(where: \.isDelivering) }
     /// Whether no delivery has anything left to do.
     var isOver: Bool { !awaitsCluster && deliveries.allSatisfy(\.isOver) }
 
     /// The failure messages for the log, or nil if nothing failed.
     var failure: String? {
-        if let waitFailure { return waitFailure }
         let texts = deliveries.compactMap { delivery -> String? in
             if case .failed(let text) = delivery.state { text } else { nil }
         }
@@ -214,28 +181,20 @@ struct Flush: Sendable {
     /// Replaces a running flush. Its attempts and backoffs continue, and later attempts use the alerts of
     /// this flush. After a reload, a delivery that waits for a retry starts over.
     mutating func takeOver(_ running: Flush) {
-        number = running.number
-        deliveries = running.deliveries
-        // A flush that a queue has started for one integration cannot restart the other deliveries. So it
-        // keeps the flag, and the next full flush restarts them.
-        predatesReload = running.predatesReload && queuedIntegration != nil
-        for i in deliveries.indices {
-            deliveries[i].role = .former
-            deliveries[i].leave(
+        for (i, var delivery) in running.deliveries.enumerated() where !delivery.isOver {
+            delivery.role = .former
+            delivery.leave(
                 .init(
                     alerts: running.alerts(of: i), positions: running.positions(of: i),
                     deadline: running.deadline))
-            if !deliveries[i].isDelivering {
-                let restarts = running.predatesReload && queuedIntegration == nil && deliveries[i].awaitsRetry
-                if restarts || running.isExpired { deliveries[i].state = .done }
-                if case .failed = deliveries[i].state, queuedIntegration == nil {
-                    deliveries[i].state = .done
-                }
+            if !delivery.isDelivering, running.isExpired || running.predatesReload && delivery.awaitsRetry {
+                delivery.state = .done
             }
+            deliveries.append(delivery)
         }
     }
 
-    /// Adds a delivery for each integration of a receiver, or only for `queuedIntegration` if that is set. A delivery
+    /// Adds a delivery for each integration of a receiver, or only for `onlyIntegration` if that is set. A delivery
     /// that was taken over from a replaced flush and is not finished continues, with its role updated.
     /// - Returns: The indices of the deliveries whose stages must run now.
     mutating func address(_ recipient: FlushPlan.Recipient, at now: Now) -> [Int] {
@@ -243,23 +202,22 @@ struct Flush: Sendable {
         return receiver.integrations.compactMap { integration in
             let role = recipient.role(of: integration)
             var new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
+            guard isFor(new.id) else { return nil }
             // A queued notification has already waited for the nodes with a lower position, before it entered
             // the queue.
-            new.hasWaitedForPosition = queuedIntegration != nil
+            new.hasWaitedForPosition = queueCall.isOpen
+            new.isCatchUp = isPartial && !queueCall.isOpen
             guard let known = earlier.first(where: { deliveries[$0].id == new.id }) else {
-                guard isFor(new.id) else { return nil }
                 deliveries.append(new)
                 return deliveries.count - 1
             }
-            let isReplaced =
-                queuedIntegration == nil
-                ? deliveries[known].isOver : isFor(new.id) && !deliveries[known].isDelivering
-            guard isReplaced else {
+            guard deliveries[known].isOver else {
                 deliveries[known].role = role
                 // If the delivery only waits for the minimum time between two notices, run its stages again,
                 // so that this wait cannot delay a page.
-                return queuedIntegration == nil && deliveries[known].isBetweenNotices ? known : nil
+                return deliveries[known].isBetweenNotices ? known : nil
             }
+            new.interruptedPages = deliveries[known].interruptedPages
             deliveries[known] = new
             return known
         }

@@ -36,7 +36,17 @@ extension Alertmanager {
 
     /// Gives the flush a delivery for each integration of its recipients, and runs their stages.
     mutating func beginDeliveries(_ flush: inout Flush) -> StageResult {
-        for i in flush.addressRecipients(tables, at: now) { advance(&flush, i) }
+        let due = flush.addressRecipients(tables, at: now)
+        for i in flush.deliveries.indices {
+            // A queue keeps interrupted pages until it has made an attempt for them.
+            if !queues.all.isEmpty, let item = queues[flush.itemID(of: i, tables)], !item.followsFailure,
+                flush.deliveries[i].interruptedPages.isEmpty
+            {
+                flush.deliveries[i].interruptedPages = item.delivery.interruptedPages
+            }
+            flush.resumeInterruptedPages(of: i, tables)
+        }
+        for i in due { advance(&flush, i) }
         return .pass
     }
 

@@ -19,7 +19,8 @@ extension Alertmanager {
         case .leaveToNextFlush:
             // Go back to the flush's snapshot, so that an alert that resolved during the wait stays in the
             // group for the next flush.
-            (flush.deliveries[i].currentSnapshot, needsUpdate) = (nil, false)
+            flush.deliveries[i].currentSnapshot = flush.snapshotWithInterruptedPages(of: i)
+            needsUpdate = false
         case .nothing:
             needsUpdate = false
             // A failure without a retry, such as a rejected key, is counted already, but is a takeover too.

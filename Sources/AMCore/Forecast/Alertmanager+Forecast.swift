@@ -28,6 +28,7 @@ extension Alertmanager {
     {
         var copy = original
         (copy.alerts, copy.states, copy.flush, copy.isOverdue, copy.queued) = ([], [], nil, false, [])
+        copy.partialFlushes = []
         let group = tables.groups.insert(copy)
         for entry in entries { _ = tables.notificationLog.put(entry) }
         let notified = Set(tables.logEntries(of: group).max { $0.timestamp < $1.timestamp }?.firing ?? [])
@@ -73,7 +74,7 @@ extension Alertmanager {
         for _ in 0..<Forecaster.maxRounds {
             let flushCount = nextFlush
             repeat {
-                completeAttempts(failing: failing.map(\.integration), into: &forecast)
+                completeAttempts(of: group, failing: failing.map(\.integration), into: &forecast)
             } while runNextTimer()
             if tables.groups.slots[group] == nil || isComplete(forecast, of: group) { break }
             if nextFlush > flushCount { skipIdleFlushes(of: group, after: forecast, since: start) }
@@ -83,15 +84,17 @@ extension Alertmanager {
         return forecast
     }
 
-    private mutating func completeAttempts(failing: [IntegrationID], into forecast: inout Forecast) {
+    private mutating func completeAttempts(
+        of group: GroupIndex, failing: [IntegrationID], into forecast: inout Forecast
+    ) {
         for case .effect(.deliver(let sent)) in pending.releaseAll() {
             let id = IntegrationID(sent)
             let isPage =
                 sent.needsAcknowledgement
                 && (sent.reason.announcesFiring || sent.reason == .repeatIntervalElapsed)
-            // any order, only one flush runs
-            if isPage, !forecast.pages.contains(where: { $0.integration == id }),
-                let flush = tables.flushes.values.first,
+            if isPage, tables.groups.slots[group] != nil,
+                !forecast.pages.contains(where: { $0.integration == id }),
+                let flush = tables.flushes(of: group).last(where: { $0.isFor(id) }),
                 let role = flush.deliveries.first(where: { $0.id == id })?.role
             {
                 let addressee =

@@ -69,7 +69,7 @@ package struct Forecaster: Sendable {
             group, watch: index < view.watches.endIndex ? view.watches[index] : nil,
             entries: logEntries[group], from: view)
         guard let copy else { return Forecast() }
-        return engine.runAhead(copy, isFlushing: group.flush != nil)
+        return engine.runAhead(copy, isFlushing: group.isFlushing)
     }
 }
 

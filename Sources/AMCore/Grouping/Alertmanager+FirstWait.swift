@@ -18,7 +18,7 @@ extension Alertmanager {
             guard let state = tables.groups.slots[group] else { continue }
             // If a notification is in flight or has failed, the group has already waited, so flush it at
             // once.
-            var wait = state.flush != nil || state.hasFailed ? .zero : tables.route(of: group).route.groupWait
+            var wait = state.isFlushing || state.hasFailed ? .zero : tables.route(of: group).route.groupWait
             for slot in state.alerts where wait > .zero {
                 wait = firstWait(of: group, forAlertSince: tables.alerts[slot].times.startsAt)
             }

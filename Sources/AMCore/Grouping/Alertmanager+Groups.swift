@@ -67,8 +67,6 @@ extension Alertmanager {
         {
             tables.groups[index].isOverdue = true
             if let replaceAt { schedule(index, in: (replaceAt - now.steady) + options.limits.reviewDelay) }
-        } else if group.flush != nil, cluster?.isDelayingNotifications == true {
-            schedule(index, in: options.limits.reviewDelay)
         } else if hasWaited {
             beginFlush(index, late: now.steady - group.dueAt)
         } else if onCall.isUrgent(group: index) || tables.labels.texts.isManualPage(group.labels)
@@ -91,7 +89,7 @@ extension Alertmanager {
         // `isFlushing` makes the node repeat the flush after a restart. That is needed for a running flush
         // and for queued notifications, because the queues are not stored. A failed flush is repeated too,
         // because the restart may have fixed its receiver.
-        let isFlushing = group.flush != nil || !group.queued.isEmpty || group.hasFailed
+        let isFlushing = group.isFlushing || !group.queued.isEmpty || group.hasFailed
         let row = GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,
             labels: texts ?? tables.labels.texts.set(group.labels), dueAt: group.dueWall,
@@ -113,7 +111,6 @@ extension Alertmanager {
 
     /// Removes a group that contains no alerts.
     mutating func dropGroup(_ index: GroupIndex) {
-        tracer.flushEnded(of: index, at: now.wall)
         let group = tables.groups[index]
         for id in group.queued { queues.forget(group.itemID(id, in: index)) }
         tables.groups.remove(index)

@@ -46,7 +46,7 @@ extension Alertmanager {
         regrouping = nil
         sendToOnCall(.regrouped)
         for index in tables.groups.slots.indices {
-            guard let group = tables.groups.slots[index], group.alerts.isEmpty, group.flush == nil else {
+            guard let group = tables.groups.slots[index], group.isSpent else {
                 continue
             }
             dropGroup(index)

@@ -23,8 +23,10 @@ package struct Group: Sendable {
     package var dueAt: SteadyTime
     package var dueWall: Timestamp
     package var wasFlushed: Bool
-    /// The flush that runs now.
+    /// The flush that runs now for all integrations.
     package var flush: UInt64?
+    /// The flushes that run now for one integration each. They are newer than `flush`.
+    var partialFlushes: [UInt64] = []
     /// Whether the timer fired again while a flush was running.
     package var isOverdue: Bool
     /// Whether its last flush failed.
@@ -58,4 +60,14 @@ package struct Group: Sendable {
     var partlyNotified: [LogKey: Timestamp] = [:]
     /// The last results of its integrations. Without duplicates.
     package var lastNotifications: [LastNotification] = []
+
+    /// All running flushes, oldest first.
+    var flushes: [UInt64] { flush.map { [$0] + partialFlushes } ?? partialFlushes }
+    var isFlushing: Bool { flush != nil || !partialFlushes.isEmpty }
+    /// Whether it has no alert and no flush left, and can be dropped.
+    var isSpent: Bool { alerts.isEmpty && !isFlushing }
+
+    mutating func forgetFlush(_ number: UInt64) {
+        if flush == number { flush = nil } else { partialFlushes.removeAll { $0 == number } }
+    }
 }

@@ -13,11 +13,13 @@ struct TimerQueue: Sendable {
         /// A group's timer.
         case group(index: GroupIndex, number: UInt64, timer: UInt32)
         /// Another attempt of a flush's delivery.
-        case retry(flush: UInt64, delivery: Int, Token)
+        case retry(group: GroupIndex, Token)
         /// The deadline of a flush.
         case deadline(flush: UInt64)
-        /// Replace a running flush with one that sees the current state of the group.
-        case renewal(flush: UInt64)
+        /// The deadline of an attempt that has outlasted its flush.
+        case attemptDeadline(group: GroupIndex, DeliveryID)
+        /// Replace the running flushes with one that sees the current state of the group.
+        case renewal(group: GroupIndex)
         /// Check the escalation and the acknowledgements of a group between its flushes.
         case reviewGroup(index: GroupIndex)
         /// Check a silence that repeats, or that ends when its alerts have stopped firing.
@@ -26,7 +28,7 @@ struct TimerQueue: Sendable {
         case queue(index: Int)
         /// Check whether a delivery has been rate limited for so long that it counts as failed. Its token is
         /// the attempt that was rejected last.
-        case throttled(flush: UInt64, delivery: Int, DeliveryID)
+        case throttled(group: GroupIndex, DeliveryID)
         /// Write the delayed updates of repeated alerts to the journal.
         case writeRefreshes
         /// Write that the node is alive.

@@ -83,7 +83,7 @@ struct Handovers: Sendable {
                 + moments.map { schedule.boundary(after: $0) - $0 }.reduce(limits.maxReviewInterval, min)
         }
         if let deadline = changes.nextDeadline { times.append(deadline) }
-        for i in owed.indices where owed[i].delivery.state != .queued {
+        for i in owed.indices where owed[i].delivery.state != .deferred {
             if let id = owed[i].delivery.inFlight?.id {
                 let limit = owed[i].attemptTimeout(limits)
                 let deadline = owed[i].delivery.startedAt.steady + limit
@@ -109,7 +109,7 @@ struct Handovers: Sendable {
     /// Records that a notice entered or left its queue. Does nothing if its attempt has already begun.
     mutating func setQueued(_ isQueued: Bool, _ id: QueueItem.ID, at now: Now) {
         guard var one = self[id], !one.delivery.isDelivering else { return }
-        one.delivery.state = isQueued ? .queued : .waiting
+        one.delivery.state = isQueued ? .deferred : .waiting
         update(one, reviewBy: now.steady)
     }
 
@@ -156,7 +156,7 @@ struct Handovers: Sendable {
                 one.notice.hasReached(one.id.integration, tables.notificationLog)
                     ? .dropRetry(one) : .giveUp(one)
             }
-        return rest.filter { $0.delivery.state == .queued }.map { .withdraw($0.id) } + endings
+        return rest.filter { $0.delivery.state == .deferred }.map { .withdraw($0.id) } + endings
     }
 
     private func timeout(of id: DeliveryID, after limit: GoDuration) -> DeliveryOutcome {

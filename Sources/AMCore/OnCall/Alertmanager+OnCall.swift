@@ -14,7 +14,7 @@ extension Alertmanager {
         case .reviewGroup(let group, let due): timers.add(.reviewGroup(index: group), at: due)
         case .reviewSilence(let number, let due): timers.add(.reviewSilence(number: number), at: due)
         case .flush(let group): schedule(group, in: .zero)
-        case .renewFlush(let number): timers.add(.renewal(flush: number), at: now.steady)
+        case .renewFlush(let group): timers.add(.renewal(group: group), at: now.steady)
         case .writeGroup(let group): writeGroup(group)
         case .record(let entry): write(entry, isShared: false)
         case .share(let entry): if write(entry) { sendToOnCall(.entryMerged(entry.key)) }

@@ -56,7 +56,7 @@ extension OnCall {
     }
 
     /// Collects what decides about the escalation of a group.
-    /// - Parameter flush: The group's running or starting flush, if any.
+    /// - Parameter flush: The flush that is starting, if any.
     func escalationReview(
         _ group: GroupIndex, _ watch: GroupWatch, _ survey: GroupSurvey, _ flush: Flush?, _ tables: Tables
     ) -> EscalationReview {
@@ -75,6 +75,7 @@ extension OnCall {
                 freeSince: max(unsilencedAt, known.escalatedAt, startsAt <= now.wall ? startsAt : .zero),
                 isEscalated: known.isEscalated && watch.unmutedAt < known.escalatedAt)
         }
+        let flushes = tables.flushes(of: group) + [flush].compactMap(\.self)
         let mayBegin =
             watch.escalation.unacknowledgedSince == nil && route.tracksUnacknowledgedTime && !free.isEmpty
         return EscalationReview(
@@ -82,7 +83,7 @@ extension OnCall {
             hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
             schedule: tables.settings.schedule(named: route.receiver.name),
             sent: sent(about: group, to: receiver, searchesRemoved: mayBegin, tables),
-            attempts: flush.map { attempts(of: $0, to: receiver, tables) } ?? [],
+            attempts: flushes.flatMap { attempts(of: $0, to: receiver, tables) },
             failedAlerts: watch.escalation.failures.isEmpty && tables.groups[group].queued.isEmpty
                 ? [] : flushedAlerts(of: tables.groups[group], tables),
             configuredAt: watches.configuredAt,
@@ -128,7 +129,7 @@ extension OnCall {
                 // A suspended node could not read the response, so the timeout restarts when it resumes.
                 unanswered = (since, max(since, tables.gapTracker.resumedAt) + limits.responseTimeout)
             case .waiting, .failed: guard delivery.attempts > 0 else { return nil }
-            case .done, .queued: return nil
+            case .done, .deferred: return nil
             }
             return EscalationReview.Attempt(
                 integration: delivery.id, hashes: flush.hashes(i, resolved: false), unanswered: unanswered)

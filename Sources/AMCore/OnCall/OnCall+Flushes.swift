@@ -11,15 +11,15 @@ extension OnCall {
         watch(group, tables)
         let handledUpTo = watches[group]?.handledUpTo
         let (hasEvent, hasFreeAlerts) = review(group, flush, tables)
-        if flush.queuedIntegration == nil {
+        if !flush.isPartial {
             watches.urgentGroups.remove(group)
         } else if hasEvent {
-            // This flush serves only one integration's queue, but the event concerns all integrations. So
+            // This flush serves only one integration, but the event concerns all integrations. So
             // flush the group again.
             watches.urgentGroups.insert(group)
             actions.append(.flush(group))
         } else if handledUpTo != watches[group]?.handledUpTo {
-            actions.append(.renewFlush(flush.number))
+            actions.append(.renewFlush(group))
         }
         if hasFreeAlerts, own.integrations.isEmpty { beginEscalation(group, tables) }
         var marks = marks(of: flush, tables)
@@ -155,8 +155,8 @@ extension Flush {
         let delivery = deliveries[i]
         return Set(tables.groups[group].alerts.flatMap { tables.alerts[$0].groups }).contains { other in
             guard other != group, tables.key(of: other).sameBytes(as: groupKey) else { return false }
-            let running = tables.flush(of: other)?.deliveries ?? []
-            if let same = running.first(where: { $0.id == delivery.id }), same.isDelivering {
+            let running = tables.flushes(of: other).flatMap(\.deliveries)
+            if let same = running.first(where: { $0.id == delivery.id && $0.isDelivering }) {
                 // If this delivery is for an escalation step, drop it only if the other one is for a step
                 // too.
                 return delivery.reason.escalation == nil || same.reason.escalation != nil

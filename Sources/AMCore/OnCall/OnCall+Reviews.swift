@@ -46,25 +46,25 @@ extension OnCall {
         }
         watches.reviewTimes[group] = nil
         guard !isRegrouping else { return scheduleReview(group, in: limits.slicePause) }
-        let hasEvent = review(group, tables.flush(of: group), tables).hasEvent
+        let hasEvent = review(group, nil, tables).hasEvent
         // A new group waits for `group_wait`, unless it has taken over a running escalation.
         if hasEvent, tables.groups[group].wasFlushed || watches[group]?.escalation.unacknowledgedSince != nil
         {
             watches.urgentGroups.insert(group)
             actions.append(.flush(group))
-        } else if let running = tables.groups[group].flush,
+        } else if tables.groups[group].isFlushing,
             before.handledUpTo < watches[group]?.handledUpTo ?? .zero
         {
             // The review found a change that needs no new flush, such as an acknowledgement. Decide the
             // running flush again, so that it stops retrying.
-            actions.append(.renewFlush(running))
+            actions.append(.renewFlush(group))
         }
         before.reviewedAt = now.wall
         if before != watches[group] { actions.append(.writeGroup(group)) }
     }
 
     /// Brings the watch of a group up to date, and schedules its next review.
-    /// - Parameter flush: The group's running or starting flush, if any.
+    /// - Parameter flush: The flush that is starting, if any.
     mutating func review(_ group: GroupIndex, _ flush: Flush?, _ tables: Tables) -> (
         hasEvent: Bool, hasFreeAlerts: Bool
     ) {

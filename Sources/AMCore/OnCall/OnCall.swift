@@ -55,7 +55,7 @@ enum OnCallAction {
     case flush(GroupIndex)
     /// Decide again what the running flush with this number sends. The group's timer is not reset, so that it
     /// stays in step with peers that have no flush running.
-    case renewFlush(UInt64)
+    case renewFlush(GroupIndex)
     /// Write a group to the journal, because its watch has changed.
     case writeGroup(GroupIndex)
     /// Put an entry into the notification log of this node alone.

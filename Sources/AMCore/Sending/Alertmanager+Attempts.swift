@@ -40,7 +40,7 @@ extension Alertmanager {
         for part in attempts.parts(of: outcome.id) ?? [outcome.id] {
             own.id = part
             switch forgetAttempt(part)?.owner {
-            case .flush(let number, let i): settleAttempt(own, ofFlush: number, i)
+            case .group(let group): settleAttempt(own, in: group)
             case .handover: settleAttemptOfNotice(own)
             case nil: break
             }
@@ -124,7 +124,7 @@ extension Alertmanager {
         from begin: SteadyTime, atLeast wait: GoDuration
     ) -> SteadyTime? {
         if let index = queues.index(of: id.integration) {
-            delivery.state = .queued
+            delivery.state = .deferred
             var item = QueueItem(id, delivery, firing: firing())
             item.followsFailure = true
             sendToQueue(index, .wanted(item))

@@ -109,8 +109,7 @@ extension Alertmanager {
     /// Builds the notification of an item that is due. Returns nil if there is nothing to send, which does
     /// not use up the queue's interval.
     private mutating func call(_ id: QueueItem.ID) -> Notification? {
-        if let group = id.group, tables.groups[group].isOverdue { schedule(group, in: .zero) }
-        var flush = id.group.flatMap { makeFlush($0, for: id.integration) }
+        var flush = id.group.flatMap { makePartialFlush($0, for: id.integration, .open) }
         let notification =
             id.group == nil ? beginNotice(id, isRequestedByQueue: true) : flush?.queueCall.close()
         if notification == nil { sendToQueue(of: id.integration, .withdrawn(id)) }
@@ -132,6 +131,8 @@ enum QueueCall: Sendable {
     case open
     indirect case fulfilled(Notification)
 
+    var isOpen: Bool { if case .open = self { true } else { false } }
+
     mutating func close() -> Notification? {
         if case .fulfilled(let notification) = exchange(&self, with: .closed) { notification } else { nil }
     }
@@ -140,7 +141,5 @@ enum QueueCall: Sendable {
 extension Flush {
     /// Whether a queue has started this flush to get the notification of the delivery `i`, and does not have
     /// it yet.
-    func isRequestedByQueue(_ i: Int) -> Bool {
-        if case .open = queueCall { deliveries[i].id == queuedIntegration } else { false }
-    }
+    func isRequestedByQueue(_ i: Int) -> Bool { queueCall.isOpen && deliveries[i].id == onlyIntegration }
 }

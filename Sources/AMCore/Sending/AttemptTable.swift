@@ -4,8 +4,8 @@ internal import AMText
 /// one message.
 struct AttemptTable: Sendable {
     enum Owner: Sendable, Equatable {
-        /// The number of the flush, and the index of the delivery in it.
-        case flush(UInt64, Int)
+        /// A delivery in one of the group's flushes.
+        case group(GroupIndex)
         case handover
     }
 

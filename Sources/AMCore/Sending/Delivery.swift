@@ -40,8 +40,8 @@ struct Delivery: Sendable {
         /// It notified, or had nothing to send.
         case done
         case failed(String)
-        /// It waits in the queue of its destination, and another flush will send it.
-        case queued
+        /// Another flush decides and sends for it, at once or when the queue of its destination is due.
+        case deferred
     }
 
     private(set) var receiver: Receiver
@@ -74,7 +74,9 @@ struct Delivery: Sendable {
     var peersMaySendFrom = SteadyTime(nanoseconds: .min)
     /// The alerts at the delivery's last check, or nil if they are as in the flush's snapshot.
     var currentSnapshot: [Flush.FlushAlert]?
-    /// Whether it has started over in the middle of its flush, after an attempt that the flush took over.
+    /// The alerts that an attempt was paging for when a reload cancelled it.
+    var interruptedPages: [Flush.FlushAlert] = []
+    /// Whether it began when an outdated attempt ended, and so not at the group's timer.
     var isCatchUp: Bool = false
     /// How many attempts in a row had failed when it started over. Integrations see the total, because an
     /// email waits longer for the greeting after each failure.
@@ -116,7 +118,7 @@ struct Delivery: Sendable {
 
     var isOver: Bool {
         switch state {
-        case .done, .failed, .queued: true
+        case .done, .failed, .deferred: true
         case .waiting, .delivering: false
         }
     }

@@ -92,7 +92,7 @@ struct ThrottledIntegrations: Sendable {
 extension DeliveryQueues {
     /// The integrations with a queue for which the flush found nothing to send.
     func idleIntegrations(after flush: Flush, _ tables: Tables) -> [IntegrationID] {
-        guard !all.isEmpty, flush.waitFailure == nil else { return [] }
+        guard !all.isEmpty else { return [] }
         let waiting = tables.groups[flush.group].queued
         let owing = tables.groups[flush.group].missed.filter { index(of: $0) != nil && !waiting.contains($0) }
         return (waiting + owing).filter { id in
@@ -101,19 +101,19 @@ extension DeliveryQueues {
     }
 
     /// Keeps resolved alerts in their group if an integration has yet to report them, because its
-    /// notification is queued or the flush was for another integration.
+    /// delivery is deferred or the flush was for another integration.
     /// - Parameter gone: The alerts that are about to leave the group. Those to keep are removed from it.
     func keepUnreported(of gone: inout Set<AlertSlot>, after flush: Flush, _ tables: Tables) {
-        guard !all.isEmpty || flush.queuedIntegration != nil, !gone.isEmpty else { return }
+        guard !gone.isEmpty else { return }
         func logged(_ id: IntegrationID) -> [UInt64] {
             tables.notificationLog[LogKey(flush.groupKey, id)]?.resolved ?? []
         }
         var awaited = Set<UInt64>()
         for (i, delivery) in flush.deliveries.enumerated()
-        where delivery.state == .queued && delivery.integration.sendResolved {
+        where delivery.state == .deferred && delivery.integration.sendResolved {
             awaited.formUnion(Set(flush.hashes(i, resolved: true)).subtracting(logged(delivery.id)))
         }
-        if flush.queuedIntegration != nil {
+        if flush.isPartial {
             let ended = Set(flush.snapshot.filter(\.isResolved).map(\.hash))
             for receiver in tables.route(of: flush.group).recipients {
                 for integration in receiver.integrations {
@@ -121,6 +121,6 @@ extension DeliveryQueues {
                 }
             }
         }
-        gone.subtract(flush.snapshot.filter { awaited.contains($0.hash) }.map(\.slot))
+        if !awaited.isEmpty { gone.subtract(flush.snapshot.filter { awaited.contains($0.hash) }.map(\.slot)) }
     }
 }

@@ -14,7 +14,6 @@ extension Tracer {
     private static let alertCount = "alerting.alerts.count"
 
     mutating func flushBegan(_ flush: Flush, _ tables: Tables, at now: Timestamp) {
-        flushEnded(of: flush.group, at: now)
         guard let fraction = tables.settings.tracedFraction else { return }
         let context = TraceContext(sampling: fraction, using: &randomSource)
         let count = TraceSpan.Value.int(flush.snapshot.count)
@@ -24,12 +23,12 @@ extension Tracer {
         let stages = span(
             "notify.RoutingStage.Exec", in: context,
             ["alerting.notify.receiver.name": .text(receiver), Self.alertCount: count], at: now)
-        flushTraces[flush.group] = FlushTrace(flush: whole, stages: stages)
+        flushTraces[flush.number] = FlushTrace(flush: whole, stages: stages)
     }
 
-    /// Ends the spans of a group's flush, also of one that is given up or replaced.
-    mutating func flushEnded(of group: GroupIndex, hasFailed: Bool = false, at now: Timestamp) {
-        guard !flushTraces.isEmpty, var trace = flushTraces.removeValue(forKey: group) else { return }
+    /// Ends the spans of a flush, also of one that is given up or replaced.
+    mutating func flushEnded(_ number: UInt64, hasFailed: Bool = false, at now: Timestamp) {
+        guard !flushTraces.isEmpty, var trace = flushTraces.removeValue(forKey: number) else { return }
         for (_, unfinished) in trace.attemptSpans.sorted(by: { $0.key < $1.key }) {
             finish(unfinished, at: now)
         }
@@ -42,7 +41,7 @@ extension Tracer {
     private mutating func stageSpan(_ name: String, _ flush: Flush, alerts: Int, at now: Timestamp)
         -> TraceSpan?
     {
-        guard let parent = flushTraces[flush.group]?.stages.context, parent.isSampled else { return nil }
+        guard let parent = flushTraces[flush.number]?.stages.context, parent.isSampled else { return nil }
         return span(name, in: parent, [Self.alertCount: .int(alerts)], at: now)
     }
 
@@ -129,7 +128,7 @@ extension Tracer {
     mutating func attemptBegan(_ notification: Notification, _ flush: Flush, _ i: Int, at now: Timestamp)
         -> TraceContext?
     {
-        guard let trace = flushTraces[flush.group] else { return nil }
+        guard let trace = flushTraces[flush.number] else { return nil }
         if let begun = trace.attemptSpans[i] { return begun.context }
         let kind = notification.integration.kind
         let attempts = span(
@@ -138,12 +137,12 @@ extension Tracer {
                 "alerting.group.name": .text(notification.receiver), "alerting.integration.name": .text(kind),
                 "alerting.label.values": .texts([kind]), Self.alertCount: .int(flush.remaining.count),
             ], at: now)
-        flushTraces[flush.group]?.attemptSpans[i] = attempts
+        flushTraces[flush.number]?.attemptSpans[i] = attempts
         return attempts.context
     }
 
     mutating func deliveryEnded(_ flush: Flush, _ i: Int, at now: Timestamp) {
-        guard var attempts = flushTraces[flush.group]?.attemptSpans.removeValue(forKey: i) else { return }
+        guard var attempts = flushTraces[flush.number]?.attemptSpans.removeValue(forKey: i) else { return }
         if case .failed(let text) = flush.deliveries[i].state { attempts.failure = text }
         finish(attempts, at: now)
     }

@@ -7,8 +7,8 @@ struct Tracer: Sendable {
     /// The maximum number of alerts per request or stage that get their own spans.
     let alertLimit: Int
     var randomSource: SeededRandom
-    /// By group: the open spans of its flush, while tracing is on.
-    var flushTraces: [GroupIndex: FlushTrace] = [:]
+    /// The open spans of each flush, by its number, while tracing is on.
+    var flushTraces: [UInt64: FlushTrace] = [:]
     /// The sampled spans that ended in this turn.
     private var ended: [TraceSpan] = []
 

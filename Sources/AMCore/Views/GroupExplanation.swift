@@ -74,7 +74,7 @@ extension AlertmanagerView {
             index: index, key: GroupKey.text(routeKey: entry.key, labels: set), receiver: entry.receiver.name,
             labels: set, alertCount: group.alerts.count,
             mutedBy: settings.intervals(muting: entry.route, at: now),
-            dueAt: group.flush == nil ? group.dueWall : nil,
+            dueAt: group.isFlushing ? nil : group.dueWall,
             lastNotifications: own.integrations.map { integration in
                 let id = IntegrationID(integration, of: own)
                 return group.lastNotifications.first { $0.integration == id }

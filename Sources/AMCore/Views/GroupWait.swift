@@ -37,6 +37,6 @@ extension AlertmanagerView {
     /// When the group's running flush began, or nil if there is none. A flush sets the group's timer to
     /// `group_interval` when it begins, so its start follows from that timer.
     func flushStart(of group: Group) -> Timestamp? {
-        group.flush == nil ? nil : group.dueWall - routes.entries[group.route].route.groupInterval
+        !group.isFlushing ? nil : group.dueWall - routes.entries[group.route].route.groupInterval
     }
 }

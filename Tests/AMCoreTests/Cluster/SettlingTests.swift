@@ -54,7 +54,7 @@ import Testing
             Self.lines(scene, 1).last == "0.0 gossip not settled but continuing anyway polls=0 elapsed=0s")
     }
 
-    @Test func `a flush waits until the cluster has settled, and fails at its deadline`() {
+    @Test func `a flush waits until the cluster has settled, and does not fail meanwhile`() {
         var scene = ClusterScene(.simple(wait: 1, interval: 30))
         scene.add(peers: [])
         scene.add(peers: []) {
@@ -64,11 +64,25 @@ import Testing
         scene.post(["alertname": "A"], until: 1000, to: [0, 1])
         scene.run(to: 99)
         let failures = scene.logged(1) { $0.message == "Notify for alerts failed" }
-        // The other node needs a hundred seconds, and its third flush is waiting then.
+        // The other node needs a hundred seconds.
         #expect(scene.sent == ["10 a +A -"])
-        #expect(failures.count == 3 && failures.allSatisfy { $0.hasSuffix("err=context deadline exceeded") })
+        #expect(failures == [])
         scene.run(to: 101)
         #expect(scene.sent == ["10 a +A -", "100 b +A -"] && scene.faults == [])
+    }
+
+    /// The restarted node is alone when its flush begins, and the last of the cluster when it has settled.
+    @Test(arguments: [2, 3])
+    func `a flush that was held takes its position and deadline when it resumes`(count: Int) {
+        var scene = ClusterScene(.simple(wait: 1, interval: 10), count: count)
+        let last = count - 1
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 1000, to: [last])
+        scene.run(to: 22)
+        scene.restart(last)
+        scene.run(to: 120)
+        #expect(scene.sent == ["\(32 + 15 * last) \(ClusterScene.name(last)) +A -"])
+        #expect(scene.logged(last) { $0.level == .error } == [] && scene.faults == [])
     }
 
     @Test func `a flush that was held has the alerts that came meanwhile`() {

@@ -6,7 +6,7 @@ import Testing
 @Suite struct AttemptStartTests {
     enum Cause: CaseIterable { case takeover, cancelledAcknowledgement, silence }
 
-    /// Each receiver has a webhook, and an SMS, whose queue replaces the flush.
+    /// Each receiver has a webhook, and an SMS with a queue.
     private static func settings(repeatAfter: Int64 = 36_000) -> Settings {
         var settings = Settings.onCall(
             repeatAfter: repeatAfter, integration: { $0.notifySilenced = true },
@@ -21,6 +21,10 @@ import Testing
 
     private static func holdWebhooks(_ scene: inout EngineScene) {
         scene.respond = { $0.integration.kind == "webhook" ? nil : .delivered(keep: nil) }
+    }
+
+    private static func replaceFlush(_ scene: inout EngineScene) {
+        scene.turn([.reload(scene.value.settings, generation: 1)])
     }
 
     /// Ends the webhook's attempt, after the wall clock has moved by `shift` against the steady clock.
@@ -45,6 +49,7 @@ import Testing
         case .silence: scene.set(SilenceDraft("A", 50...900), at: 50)
         }
         scene.advance(to: 50.4)
+        Self.replaceFlush(&scene)
         try Self.respond(&scene, shift: GoDuration(nanoseconds: nanoseconds))
         let (person, first) = cause == .takeover ? ("two", []) : ("one", ["10 +A"])
         #expect(scene.attempts(until: 290, of: "\(person)/webhook[0]") == first + ["50 +A"])
@@ -58,10 +63,9 @@ import Testing
         var scene = EngineScene(settings, firing: "A")
         Self.holdWebhooks(&scene)
         scene.advance(to: 10.4)
+        Self.replaceFlush(&scene)
         try Self.respond(&scene, shift: .seconds(seconds))
-        // The running flush still has the time of the old clock. If that was ahead, it finds a repeat due.
-        let early = seconds < 0 ? ["10 +A"] : []
-        #expect(scene.attempts(until: 290) == ["10 +A"] + early + ["210 +A"])
+        #expect(scene.attempts(until: 290) == ["10 +A", "210 +A"])
     }
 
     @Test func `a standstill during an attempt does not postpone the repeat`() throws {

@@ -245,6 +245,121 @@ extension EngineScene {
         }
     }
 
+    // MARK: Catching up
+
+    @Test(arguments: [10, 300] as [Int64])
+    func `the email after a slow one has the current states and mutes`(interval: Int64) throws {
+        var scene = EngineScene(slow: .tutorial(interval: interval))
+        for name in ["B", "C", "D"] { scene.fire(name, at: 5) }
+        scene.turn([.reload(.tutorial(interval: interval), generation: 1)])
+        scene.set(SilenceDraft("B", 14...900), at: 14)
+        scene.resolve("C", at: 14)
+        scene.fire("E", at: 15)
+        try scene.endEmail(at: 19)
+        #expect(scene.attempts(until: 19.5, of: email) == ["0 +A", "19 +A-C+D+E"])
+    }
+
+    @Test func `the email after a slow one waits for its pause`() throws {
+        var scene = EngineScene(slow: .tutorial { $0.pause = .seconds(45) })
+        scene.resolve("A", at: 5)
+        try scene.endEmail(at: 19)
+        #expect(scene.attempts(until: 50, of: email) == ["0 +A", "45 -A"])
+    }
+
+    @Test func `a resolution is sent although the email that catches up is rejected`() throws {
+        var scene = EngineScene(slow: .tutorial())
+        scene.resolve("A", at: 5)
+        try scene.endEmail(at: 12)
+        try scene.endEmail(at: 13, .refused)
+        try scene.endEmail(at: 21)
+        #expect(scene.attempts(until: 90, of: email) == ["0 +A", "12 -A", "20 -A"])
+        #expect(scene.value.tableSizes.groups == 0)
+    }
+
+    @Test func `the backoff of a catch-up does not delay the next flush`() throws {
+        var scene = EngineScene(slow: .tutorial())
+        scene.fire("B", at: 5)
+        try scene.endEmail(at: 12)
+        try scene.endEmail(at: 13, .tooFast, retryAfter: 30)
+        #expect(scene.attempts(until: 25, of: email) == ["0 +A", "12 +A+B", "20 +A+B"])
+        #expect(scene.failures() == [1, 1])
+    }
+
+    @Test func `an attempt that fails after a reload is retried although its alert has resolved`() throws {
+        var scene = EngineScene(slow: .tutorial(interval: 300))
+        scene.advance(to: 2)
+        scene.turn([.reload(.tutorial(interval: 300), generation: 1)])
+        scene.resolve("A", at: 3)
+        try scene.endEmail(at: 4, .outage, retryAfter: 1)
+        #expect(scene.attempts(until: 9, of: email) == ["0 +A", "5 +A"])
+        #expect(scene.emails.map(\.notification.attempt) == [1, 2])
+    }
+
+    // MARK: A reload that edits the integration
+
+    private static func edit(_ scene: inout EngineScene, at second: Double, hash: UInt64 = 1) {
+        scene.advance(to: second)
+        var settings = scene.value.settings
+        settings.receivers[0].integrations[1].settingsHash = hash
+        scene.turn([.reload(settings, generation: Int(hash))])
+    }
+
+    @Test(arguments: [10, 300] as [Int64], [4.0, 15])
+    func `an edited integration is paged for an alert that resolved during its attempt`(
+        interval: Int64, at: Double
+    ) throws {
+        var scene = EngineScene(slow: .tutorial(interval: interval))
+        scene.resolve("A", at: 2)
+        Self.edit(&scene, at: at)
+        Self.edit(&scene, at: at + 1, hash: 2)
+        try scene.endEmail(at: 27)
+        try scene.endEmail(at: 28)
+        #expect(
+            scene.attempts(until: 700, of: email) == ["0 +A", "\(Int(at)) +A", "\(Int(at) + 1) +A", "27 -A"])
+        #expect(scene.attempts(until: 700).map { $0.suffix(2) } == ["+A", "-A"])
+        #expect(scene.value.tableSizes.groups == 0)
+    }
+
+    @Test func `an interrupted page waits for its pause`() throws {
+        var scene = EngineScene(slow: .tutorial { $0.pause = .seconds(25) })
+        scene.resolve("A", at: 2)
+        Self.edit(&scene, at: 4)
+        try scene.endEmail(at: 26)
+        #expect(scene.attempts(until: 55, of: email) == ["0 +A", "25 +A", "50 -A"])
+    }
+
+    @Test func `the flush after an edit has the alerts that joined, and none that is silenced`() {
+        var scene = EngineScene(.tutorial(interval: 300))
+        scene.respond = { _ in nil }
+        scene.restart(dispatchAfter: 1)
+        for name in ["A", "B", "C"] { scene.fire(name, at: 0) }
+        for name in ["A", "B"] { scene.resolve(name, at: 2) }
+        for name in ["B", "C"] { scene.set(SilenceDraft(name, 3...900), at: 3) }
+        scene.fire("D", at: 3)
+        Self.edit(&scene, at: 4)
+        #expect(scene.attempts(until: 9, of: email) == ["1 +A+B+C", "4 +A+D"])
+    }
+
+    @Test func `an edit does not page again for an alert that the receiver knew`() throws {
+        var scene = EngineScene(slow: .tutorial())
+        try scene.endEmail(at: 1)
+        scene.fire("B", at: 5)
+        scene.resolve("A", at: 12)
+        Self.edit(&scene, at: 14)
+        #expect(scene.attempts(until: 15, of: email) == ["0 +A", "10 +A+B", "14 -A+B"])
+    }
+
+    @Test(arguments: [0, 5] as [Int64])
+    func `an interrupted page is given up like any other`(pause: Int64) {
+        var scene = EngineScene(slow: .tutorial { $0.pause = .seconds(pause) })
+        scene.resolve("A", at: 2)
+        scene.respond = { $0.integration.kind == "email" ? .outage : .delivered(keep: nil) }
+        Self.edit(&scene, at: 4)
+        scene.advance(to: 100)
+        #expect(scene.emails.count > 1)
+        #expect(scene.emails.filter { $0.at > 15 && $0.notification.names == "+A" }.isEmpty)
+    }
+
     // MARK: Two nodes
 
     /// `A` fires at 20. `takes` has the duration of an email for each node.
@@ -269,6 +384,16 @@ extension EngineScene {
     ) {
         var network = Self.cluster(.tutorial(interval: interval), takes: takes)
         #expect(Self.emails(&network, until: 200) == ["20 +A by 0"] + (takes[0] > 15 ? ["35 +A by 1"] : []))
+    }
+
+    /// The second node's email ends at 62. It must not send `B` before the first node has had its time.
+    @Test func `a catch-up waits for the node's position`() {
+        var network = Self.cluster(.tutorial(interval: 300), takes: [20, 27])
+        network.run(to: 36)
+        for node in 0..<2 { network.reload(node, .tutorial(interval: 300)) }
+        network.run(to: 50)
+        for node in 0..<2 { network.post("B", to: node, from: 50, until: 9000) }
+        #expect(Self.emails(&network, until: 90) == ["20 +A by 0", "35 +A by 1", "77 +A+B by 1"])
     }
 
     /// The second node's email is confirmed at 165, while the first node's new group waits until 180.
