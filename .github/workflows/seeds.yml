@@ -21,6 +21,7 @@ jobs:
       matrix:
         include:
           - {kind: 2, count: 3000}
+          - {kind: queues, count: 1000}
           - {kind: on-call, count: 10000}
           - {kind: storm, count: 300}
           - {kind: calls, count: 300}
