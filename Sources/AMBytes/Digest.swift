@@ -50,10 +50,7 @@ package enum Digest {
 
     /// Whether both are equal. The time taken does not reveal where they differ.
     package static func equalInConstantTime(_ a: [UInt8], _ b: [UInt8]) -> Bool {
-        guard a.count == b.count else { return false }
-        var difference: UInt8 = 0
-        for i in a.indices { difference |= a[i] ^ b[i] }
-        return difference == 0
+        a.count == b.count && CRYPTO_memcmp(a, b, a.count) == 0
     }
 
     private static func digest(
