@@ -109,7 +109,8 @@ enum Program {
     private static func finish(_ result: CheckConfigCommand.CommandResult, _ program: String) -> Int32 {
         write(result.out, on: 1)
         for warning in result.warnings { write("\(program): warning: \(warning)\n", on: 2) }
-        if !result.problem.isEmpty { write("\(program): error: \(result.problem)\n\n", on: 2) }
+        let end: String = result.hasBlankLine ? "\n\n" : "\n"
+        if !result.problem.isEmpty { write("\(program): error: \(result.problem)\(end)", on: 2) }
         return result.code
     }
 

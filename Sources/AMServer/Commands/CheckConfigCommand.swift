@@ -20,6 +20,8 @@ struct CheckConfigCommand {
         var code: Int32 = 0
         /// Messages for standard error that do not affect the exit code.
         var warnings: [String] = []
+        /// Whether an empty line follows `problem`.
+        var hasBlankLine: Bool = true
     }
 
     let options: Options
@@ -59,6 +61,7 @@ struct CheckConfigCommand {
             .report(on: options.files, warn: { result.warnings.append($0) }, write: { result.out += $0 })
         } catch {
             (result.problem, result.code) = (error.text, error.exitCode)
+            result.hasBlankLine = error.hasBlankLine
         }
         return result
     }
