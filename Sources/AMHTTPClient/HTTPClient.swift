@@ -93,7 +93,7 @@ package final class HTTPClient: Sendable {
             started?.fulfil(nil)
             loop?.run()
         }
-        thread = started == nil ? SystemThread(run) : try SystemThread(immediately: run)
+        thread = started == nil ? SystemThread(run) : try SystemThread.immediately(run)
     }
 
     deinit {

@@ -16,13 +16,16 @@ package struct SystemThread: Sendable {
         if code != 0 { SpareThreads.take(work, after: code) }
     }
 
+    private init(started work: ThreadWork) { self.work = work }
+
     /// Starts a thread at once or throws, instead of leaving the closure to `SpareThreads`.
-    package init(name: String = #fileID, immediately body: sending @escaping () -> Void)
-        throws(ResourceFailure)
+    package static func immediately(name: String = #fileID, _ body: sending @escaping () -> Void)
+        throws(ResourceFailure) -> SystemThread
     {
-        work = ThreadWork(name: name, isBrief: false, body)
+        let work: ThreadWork = ThreadWork(name: name, isBrief: false, body)
         let code: Int32 = work.start()
         if code != 0 { throw ResourceFailure("cannot start a thread", code) }
+        return SystemThread(started: work)
     }
 
     /// Starts a thread that is never joined.
