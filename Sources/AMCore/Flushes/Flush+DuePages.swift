@@ -72,12 +72,15 @@ extension Flush {
     /// Hashes of the alerts whose resolution some log entries report. A resolution does not count if it was
     /// logged before the alert ended and before this flush began, because it belongs to the previous incident.
     /// Scene: `the resolution of the previous incident withdraws no page`
+    /// A flush may begin in the very turn that logs such a resolution.
+    /// Scene: `a page that begins when the resolution succeeds is retried although its alert has resolved`
     func alerts(reportedBy resolutions: [LoggedResolution], _ tables: Tables) -> [UInt64] {
         resolutions.flatMap { resolution in
             let resolved = Set(resolution.alerts)
             return snapshot.filter {
                 resolved.contains($0.hash)
-                    && resolution.timestamp >= min(tables.alerts[$0.slot].times.endsAt, startedAt.wall)
+                    && (resolution.timestamp >= tables.alerts[$0.slot].times.endsAt
+                        || resolution.timestamp > startedAt.wall)
             }.map(\.hash)
         }
     }

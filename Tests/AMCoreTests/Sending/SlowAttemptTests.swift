@@ -295,6 +295,19 @@ extension EngineScene {
         #expect(scene.emails.map(\.notification.attempt) == [1, 2])
     }
 
+    @Test func `a page that begins when the resolution succeeds is retried although its alert has resolved`()
+        throws
+    {
+        var scene = EngineScene(slow: .tutorial())
+        try scene.endEmail(at: 1)
+        scene.resolve("A", at: 5)
+        scene.fire("A", at: 15)
+        try scene.endEmail(at: 22)
+        scene.resolve("A", at: 23)
+        try scene.endEmail(at: 24, .outage, retryAfter: 1)
+        #expect(scene.attempts(until: 26, of: email) == ["0 +A", "10 -A", "22 +A", "25 +A"])
+    }
+
     // MARK: A reload that edits the integration
 
     private static func edit(_ scene: inout EngineScene, at second: Double, hash: UInt64 = 1) {
