@@ -25,20 +25,37 @@ package struct NotifiedAlert: Sendable {
     package var startOffset: Int16
     package var endsAt: Timestamp
     package var endOffset: Int16
-    /// Stored indirectly to save memory: most alerts have neither value, and many alerts may be queued.
-    private var ackAndSilence: Indirect<(acknowledgedBy: String, silence: NotifiedSilence?)>?
+    /// Stored indirectly to save memory: most alerts have none of its values, and many alerts may be queued.
+    private var storedHold: Indirect<Hold>?
+
+    private struct Hold: Sendable {
+        var acknowledgedBy: String = ""
+        var acknowledgedAt: Timestamp?
+        var silence: NotifiedSilence?
+    }
+
+    private var hold: Hold {
+        get { storedHold?.wrappedValue ?? Hold() }
+        set { storedHold = Indirect(wrappedValue: newValue) }
+    }
 
     /// Who has acknowledged the firing alert, or empty if nobody has.
     package var acknowledgedBy: String {
-        get { ackAndSilence?.wrappedValue.acknowledgedBy ?? "" }
-        set { if newValue != acknowledgedBy { ackAndSilence = Indirect(wrappedValue: (newValue, silence)) } }
+        get { storedHold?.wrappedValue.acknowledgedBy ?? "" }
+        set { if newValue != acknowledgedBy { hold.acknowledgedBy = newValue } }
+    }
+
+    /// When it was acknowledged. It is set only in a notification that reports that (`notify_acknowledged`).
+    package var acknowledgedAt: Timestamp? {
+        get { storedHold?.wrappedValue.acknowledgedAt }
+        set { hold.acknowledgedAt = newValue }
     }
 
     /// The silence that mutes the alert. It is set only in a notification that reports the silence
     /// (`notify_silenced`).
     package var silence: NotifiedSilence? {
-        get { ackAndSilence?.wrappedValue.silence }
-        set { ackAndSilence = Indirect(wrappedValue: (acknowledgedBy, newValue)) }
+        get { storedHold?.wrappedValue.silence }
+        set { hold.silence = newValue }
     }
 
     package init(

@@ -1,4 +1,5 @@
 internal import AMModel
+internal import AMText
 
 /// What a reader must learn although the message is too long to show it, such as
 /// `36 firing, 5 resolved. New: DiskFull (critical) on node-900.` It comes from the alerts, so it is true
@@ -49,11 +50,11 @@ struct AlertsRemark {
         return hasLink ? sentences.map { $0 + "\n" + notification.ackLine } + [counts] : sentences
     }
 
-    /// The alert of the latest silence. A notification does not say when an alert was acknowledged, but a link
-    /// acknowledges all alerts so far, so the latest acknowledgement usually has the alert that started last.
+    /// An alert of the latest silence or acknowledgement.
     private static func latest(of alerts: [NotifiedAlert]) -> NotifiedAlert? {
-        let last = alerts.map { $0.silence?.startsAt ?? $0.startsAt }.max()
-        return mostSevere(of: alerts.filter { $0.silence?.startsAt ?? $0.startsAt == last })
+        func heldAt(_ alert: NotifiedAlert) -> Timestamp? { alert.silence?.startsAt ?? alert.acknowledgedAt }
+        let last: Timestamp? = alerts.compactMap(heldAt).max()
+        return mostSevere(of: alerts.filter { heldAt($0) == last })
     }
 
     /// A tie goes to an unacknowledged alert, and then to the first.

@@ -22,6 +22,15 @@ struct AcknowledgementNoticeTests {
         #expect(notices.last?.notification.alerts.allSatisfy { $0.acknowledgedBy == "me" } == true)
     }
 
+    @Test func `a notice says when each alert was acknowledged`() {
+        var scene = EngineScene(Self.settings, firing: "A", "B", "C")
+        scene.acknowledge("B", 50...9_000)
+        scene.acknowledge("A", 70...9_000)
+        scene.advance(to: 90)
+        let times = scene.notifications.last?.notification.alerts.map(\.acknowledgedAt)
+        #expect(times == [scene.wall(70), scene.wall(50), nil])
+    }
+
     @Test func `the pause between notices delays no page`() {
         var scene = EngineScene(Self.settings, firing: "A", "B")
         let id = scene.acknowledge("A", 50...9_000)

@@ -160,7 +160,7 @@ import Testing
             alerts[35].silence = NotifiedSilence(
                 author: "secondary", comment: "", startsAt: later, endsAt: later)
         } else {
-            alerts[35].startsAt = later
+            alerts[35].acknowledgedAt = later
         }
         #expect(
             Self.sentences(alerts, reason: reason)
