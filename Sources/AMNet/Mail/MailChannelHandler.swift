@@ -1,5 +1,6 @@
 import AMBytes
 import AMText
+import Glibc
 import NIOCore
 import NIOSSL
 import NIOTLS
@@ -25,6 +26,7 @@ final class MailChannelHandler: ChannelInboundHandler {
     private var greetingTimer: Scheduled<Void>?
     /// The code of the previous reply, or nil before the greeting.
     private var lastCode: Int?
+    private var connectedAt: NIODeadline = .distantFuture
 
     /// The maximum number of unrequested replies that are buffered.
     private static let readyLimit = 64
@@ -49,6 +51,7 @@ final class MailChannelHandler: ChannelInboundHandler {
     }
 
     func channelActive(context: ChannelHandlerContext) {
+        connectedAt = context.eventLoop.now
         if let greetingLimit {
             awaitGreeting(for: .nanoseconds(greetingLimit.nanoseconds), on: context.channel)
         }
@@ -149,7 +152,12 @@ final class MailChannelHandler: ChannelInboundHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        fail(MailFailures.cause(error), context)
+        let now: NIODeadline = context.eventLoop.now
+        let wasForgotten: Bool =
+            lastCode == nil && (error as? IOError)?.errnoCode == ECONNRESET && connectedAt <= now
+            && RedialingMailConnection.wasForgotten(
+                after: GoDuration(nanoseconds: (now - connectedAt).nanoseconds), silence: progress.silence())
+        fail(wasForgotten ? RedialingMailConnection.forgotten : MailFailures.cause(error), context)
     }
 
     private func fail(_ failure: TransportFailure, _ context: ChannelHandlerContext) {

@@ -52,6 +52,16 @@ package final class MailClient: Sendable {
     package func connect(_ server: MailServer) async throws(TransportFailure) -> any MailConnection {
         let deadline = NIODeadline.now() + .milliseconds(Int64(max(1, server.timeoutMilliseconds)))
         let time = SystemClock.steady() + .milliseconds(Int64(max(1, server.timeoutMilliseconds)))
+        return RedialingMailConnection(try await open(server, until: deadline, time)) {
+            () async throws(TransportFailure) -> any MailConnection in
+            try await self.open(server, until: deadline, time)
+        }
+    }
+
+    /// - Parameter time: The deadline by the system's clock.
+    private func open(_ server: MailServer, until deadline: NIODeadline, _ time: SteadyTime)
+        async throws(TransportFailure) -> any MailConnection
+    {
         let tls = try await MailTLS(server, streamDialer)
         if server.isImplicitTLS { try await tls.awaitRoots() }
         guard let port = MailServer.portNumber(of: server.port) else {
@@ -66,18 +76,16 @@ package final class MailClient: Sendable {
             throw StreamDialer.late("dial tcp \(hostPort)")
         }
         let progress: RelayProgress = slots.progress(ofHostOf: slot)
+        let keepalive: Int = RedialingMailConnection.keepaliveSeconds
         let end: MailChannel.End
         do {
             end = try await Self.dial(until: deadline, progress) { limit in
                 try await ClientBootstrap(group: loop)
                     .resolver(KnownAddresses(addresses: addresses, loop: loop))
                     .connectTimeout(limit)
-                    // A server whose accept queue overflows may forget a connection that looks established
-                    // here. The client waits for the greeting and sends nothing, so only a keepalive finds out.
-                    // Source: Go net `KeepAliveConfig`, whose default this is.
                     .channelOption(.socketOption(.so_keepalive), value: 1)
-                    .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 15)
-                    .channelOption(.tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: 15)
+                    .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: keepalive)
+                    .channelOption(.tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: keepalive)
                     .connect(host: server.host, port: port) { channel in
                         channel.eventLoop.makeCompletedFuture {
                             let reader = MailChannelHandler(server, deadline: deadline, progress: progress)

@@ -70,6 +70,37 @@ import Testing
         #expect(script.silences.withLock { $0.isEmpty })
     }
 
+    @Test func `only a late reset from a relay that serves others counts as forgotten`() {
+        let cases: [(waited: Int64, silence: Int64?)] = [(15, 2), (200, 59), (0, 2), (15, 60), (15, nil)]
+        let results = cases.map { waited, silence in
+            RedialingMailConnection.wasForgotten(
+                after: .seconds(waited), silence: silence.map { .seconds($0) })
+        }
+        #expect(results == [true, true, false, false, false])
+    }
+
+    private struct Failing: MailConnection {
+        let failure: TransportFailure
+        let isEncrypted = false
+
+        func reply() async throws(TransportFailure) -> MailReply { throw failure }
+        func send(_ bytes: [UInt8]) async throws(TransportFailure) {}
+        func startTLS() async throws(TransportFailure) {}
+        func setTimeout(milliseconds: Int) {}
+        func close() {}
+    }
+
+    @Test func `a forgotten connection is dialed again, and any other failure ends the session`() async {
+        let forgotten = RedialingMailConnection.forgotten
+        let later = Mutex([forgotten, TransportFailure(.connection, "EOF"), forgotten])
+        let connection = RedialingMailConnection(Failing(failure: forgotten)) {
+            Failing(failure: later.withLock { $0.removeFirst() })
+        }
+        let failure = await #expect(throws: TransportFailure.self) { try await connection.reply() }
+        #expect(failure?.text == "EOF")
+        #expect(later.withLock { $0.count } == 1)
+    }
+
     private static let replies: [(text: String, steps: [RelayProgress.Step])] = [
         ("220 hi\r\n250 ok\r\n220 TLS\r\n354 go\r\n250 queued\r\n221 bye\r\n", [.greeting, .confirmation]),
         ("220 hi\r\n354 go\r\n554 spam\r\n", [.greeting, .confirmation]),

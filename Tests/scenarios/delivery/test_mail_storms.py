@@ -135,9 +135,5 @@ def test_a_storm(name, nodes, open_files, program, request, max_open_files, exit
     if storm.groups > 1000:
         # The sessions that are open after five minutes are repeated. 256 connections would repeat about 160.
         assert duplicates <= 150
-    elif storm.max_sessions:
-        # The kernel forgets some connections when the accept queue overflows, and resets them later.
-        assert duplicates == 0
-        assert not [error for error in errors if "connection reset" not in error]
     else:
         assert (duplicates, failed) == (0, 0)
