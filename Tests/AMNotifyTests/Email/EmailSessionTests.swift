@@ -60,11 +60,12 @@ import Testing
         #expect(rig.seen.lines.contains("AUTH PLAIN") == follows)
     }
 
-    @Test func `a missing greeting is reported with the key for TLS`() async throws {
+    @Test func `a missing greeting is retried, and each retry waits twice as long`() async throws {
         let rig = try MailRig()
         rig.change { $0.greets = false }
         for number in 1...3 {
-            #expect(await rig.attempt { $0.attempt = number }.hasSuffix("set force_implicit_tls: true"))
+            let outcome = await rig.attempt { $0.attempt = number }
+            #expect(outcome.hasPrefix("retry") && outcome.hasSuffix("i/o timeout"))
         }
         #expect(rig.seen.servers.map(\.greetingMilliseconds) == [60_000, 120_000, 240_000])
     }
