@@ -25,7 +25,7 @@ def clone(tmp_path):
     """The scripts for lint and installation, with one Swift file and no Python to lint."""
     root = tmp_path / "a clone"
     scripts = ("install.sh", "install-packages.sh", "junit.py", "lint.sh", "steps.sh", "swift-format.sh")
-    for name in ("scripts", "Sources", "Tests"):
+    for name in ("examples", "scripts", "Sources", "Tests"):
         (root / name).mkdir(parents=True)
     for name in ("Makefile", ".swift-format", *(f"scripts/{script}" for script in scripts)):
         shutil.copy(ROOT / name, root / name)
