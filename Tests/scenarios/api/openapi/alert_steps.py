@@ -146,6 +146,9 @@ def reload(node: Client) -> None:
 
 def read_history(node: Client, peer: Client) -> None:
     node.get(OWN + "history")
+    # On a slow machine, retries push these records off the first page.
+    causes = {"silence", "inhibitedBy", "timeIntervals"}
+    node.wait(OWN + "history?kind=mute", lambda page: causes <= set().union(*page["records"]))
     cursor = node.get(OWN + "history?limit=1")["cursor"]
     node.get(f"{OWN}history?cursor={cursor}&kind=notification&maxAlerts=1&start={moment(hours=-1)}")
     node.send("GET", OWN + "history?format=ndjson&kind=config&kind=member")
