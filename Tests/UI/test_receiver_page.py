@@ -83,7 +83,7 @@ def test_a_right_to_left_name_does_not_reorder_its_sentence(page: Page, empty: D
     empty.api("silences", acknowledgement("alertname=DiskFull", name, "Acknowledged"))
     for link, place in {
         LINK: ".standing li",
-        "alerts": ".reason",
+        "alerts": ".ack-line",
         f"alert/{empty.fingerprint(alertname='DiskFull')}": ".suppression p",
     }.items():
         visit(page, empty.url, link)
