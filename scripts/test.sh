@@ -44,6 +44,12 @@ run_group() {
     [ $? -ne 69 ] || [ -z "${FILTER:-}" ] || rm -f "$results/$1"-tests*.xml
 }
 
+# Prints how the pure tests run. Threads take a fifth more CPU time, because they share the caches of Swift's runtime.
+# That only pays if there are long tests, or cores that the other groups leave idle.
+pure_mode() {
+    if [ -n "${AM_LONG_TESTS:-}${ONLY:-}" ] || [ "$(nproc)" -gt 3 ]; then echo --parallel; else echo --no-parallel; fi
+}
+
 # Starts a process for each group of `targets`.
 start_tests() {
     local target group
@@ -52,7 +58,7 @@ start_tests() {
     for group in pure other storage network; do
         [ -n "${members[$group]:-}" ] || continue
         local command=("${program[@]}" --no-parallel) filter="^(?:${members[$group]#|})[.]"
-        [ $group != pure ] || command=(nice "${program[@]}" --parallel)
+        [ $group != pure ] || command=(nice "${program[@]}" "$(pure_mode)")
         if [ -z "${FILTER:-}" ]; then
             command+=(--filter "$filter")
         else

@@ -22,6 +22,14 @@ package struct TemplateSet: Sendable {
         self.functions = FunctionTable.builtins.merging(functions)
     }
 
+    /// Creates a set with the templates of another, without parsing them again.
+    /// - Parameter functions: Must have all names that these templates call.
+    package init(templatesOf other: TemplateSet, functions: FunctionTable) {
+        self.init(functions: functions)
+        trees = other.trees
+        programs = trees.mapValues { TemplateCompiler.compile($0, functions: self.functions) }
+    }
+
     /// Adds the templates that a source defines, and its top level as the template `name`.
     ///
     /// A definition with an empty body does not replace an earlier one that has a body.

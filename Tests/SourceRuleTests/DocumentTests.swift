@@ -8,7 +8,7 @@ import Testing
                 line.split(separator: "\"").filter { Self.isMetric($0) }.map(String.init)
             }
         }
-        let missing = Set(names).filter { !page.contains("`\($0)`") }.sorted()
+        let missing = Set(names).filter { !page.includes("`\($0)`") }.sorted()
         #expect(names.count > 50 && missing.isEmpty, "\(missing.joined(separator: "\n"))")
     }
 
@@ -20,7 +20,7 @@ import Testing
             .filter { $0.hasPrefix("| `") }.compactMap {
                 $0.split(separator: "`").dropFirst().first.map(String.init)
             }
-        let extra = documented.filter { name in !sources.contains { $0.contains("\"\(name)\"") } }
+        let extra = documented.filter { name in !sources.contains { $0.includes("\"\(name)\"") } }
         #expect(documented.count > 50 && extra.isEmpty, "\(extra.joined(separator: "\n"))")
     }
 
@@ -36,14 +36,14 @@ import Testing
             let parts = directory.split(separator: "/").map(String.init)
             let name = parts.last ?? directory
             if tests.contains(where: {
-                $0.contains("\"\(directory)") || $0.contains("/\(name)") || $0.contains("\"\(name)\"")
+                $0.includes("\"\(directory)") || $0.includes("/\(name)") || $0.includes("\"\(name)\"")
             }) {
                 return false
             }
             guard parts.count > 1 else { return true }
             let above = "Tests/Vectors/" + parts.dropLast().joined(separator: "/")
             return try !SourceTree.files(below: above).contains {
-                try SourceTree.text($0).contains(name + "/")
+                try SourceTree.text($0).includes(name + "/")
             }
         }
         #expect(!directories.isEmpty && unread.isEmpty, "\(unread.joined(separator: "\n"))")

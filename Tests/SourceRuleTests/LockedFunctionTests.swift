@@ -22,7 +22,7 @@ import Testing
 
     private static func faults(in files: [SourceFile]) -> [String] {
         let functions = Set(
-            files.flatMap(\.code).filter { $0.contains("typealias ") && $0.contains("->") }.compactMap {
+            files.flatMap(\.code).filter { $0.includes("typealias ") && $0.includes("->") }.compactMap {
                 line in
                 Word.all(in: line).drop { $0.text != "typealias" }.dropFirst().first?.text
             })

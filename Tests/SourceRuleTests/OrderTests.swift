@@ -36,8 +36,8 @@ import Testing
         return files.flatMap { file in
             file.code.indices.flatMap { number -> [String] in
                 let line = file.code[number]
-                if harmless.contains(where: { line.contains($0) }) { return [] }
-                if file.lines[max(0, number - 1)...number].contains(where: { $0.contains("// any order") }) {
+                if harmless.contains(where: { line.includes($0) }) { return [] }
+                if file.lines[max(0, number - 1)...number].contains(where: { $0.includes("// any order") }) {
                     return []
                 }
                 return file.words(inLine: number).compactMap { word in
@@ -68,7 +68,7 @@ import Testing
     private static func unordered(_ files: [SourceFile]) -> Set<String> {
         var names: Set<String> = []
         var others: Set<String> = []
-        for line in files.flatMap(\.code) where line.contains(": ") {
+        for line in files.flatMap(\.code) where line.includes(": ") {
             for word in Word.all(in: line) where word.rest.hasPrefix(": ") {
                 let type = word.rest.dropFirst(2)
                 if type.hasPrefix("Set<") || type.hasPrefix("Dictionary<") || isKeyed(type) {

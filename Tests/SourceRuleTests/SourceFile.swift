@@ -36,7 +36,7 @@ struct SourceFile: Sendable {
     /// The imported modules with their lines.
     var imports: [(line: Int, module: String)] {
         code.indices.compactMap { number in
-            guard code[number].contains("import") else { return nil }
+            guard code[number].includes("import") else { return nil }
             let parts = code[number].split(separator: " ")
             guard let at = parts.firstIndex(of: "import"), at + 1 < parts.count else { return nil }
             let modifiers: Set<Substring> = [

@@ -1,3 +1,5 @@
+import AMText
+
 /// Labels, annotations and generator URL of an alert as bytes. They are parsed once and written to the
 /// journal unchanged.
 ///
@@ -14,6 +16,12 @@ package struct AlertBody: Sendable, Hashable {
     package init(bytes: ArraySlice<UInt8>, detailsOffset: Int) {
         self.bytes = bytes
         self.detailsOffset = detailsOffset
+    }
+
+    /// Compares many bytes at a time, unlike the synthesized operator.
+    package static func == (a: AlertBody, b: AlertBody) -> Bool {
+        a.detailsOffset == b.detailsOffset
+            && a.bytes.withUnsafeBytes { first in b.bytes.withUnsafeBytes { first.sameBytes(as: $0) } }
     }
 
     /// Annotations and generator URL.

@@ -2,6 +2,7 @@ internal import AMConfig
 internal import AMModel
 internal import AMTemplate
 internal import AMText
+import Synchronization
 
 /// The templates that every configuration can use without defining them. Their names and output are a public
 /// interface. Users may redefine a helper such as `__subject`, so the other templates must keep calling the
@@ -233,10 +234,17 @@ enum BuiltInTemplates {
 }
 
 extension BuiltInTemplates {
+    /// The first result of `set`. Parsing takes most of the time of loading a small configuration.
+    private static let parsed = Mutex<TemplateSet?>(nil)
+
     /// The set with which every configuration begins. Stops the program if a built-in template does not
     /// compile.
     static func set(zones: ZoneDatabase) -> TemplateSet {
-        var set = TemplateSet(functions: AlertmanagerFunctions.table(zones: zones))
+        let functions = AlertmanagerFunctions.table(zones: zones)
+        if let first = parsed.withLock({ $0 }) {
+            return TemplateSet(templatesOf: first, functions: functions)
+        }
+        var set = TemplateSet(functions: functions)
         for file in files {
             do throws(TemplateError) {
                 try set.parse(file, name: "")
@@ -244,6 +252,7 @@ extension BuiltInTemplates {
                 preconditionFailure("a built-in template is broken: \(error.message)")
             }
         }
+        parsed.withLock { [set] in $0 = set }
         return set
     }
 }
