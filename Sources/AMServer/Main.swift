@@ -155,6 +155,7 @@ enum Program {
         let build =
             "(go=\(version.goVersion), platform=linux/\(version.architecture), user=, date=, tags=amserver)"
         sink.write(LogLine(.info, "Build context", [LogField("build_context", build)]))
+        if let notice = Version.debugNotice { sink.write(LogLine(.info, notice)) }
         do throws(StartFailure) {
             try options.checkDescriptors()
             SpareThreads.start { thread, cause in

@@ -120,6 +120,20 @@ import Testing
         }
     }
 
+    #if DEBUG
+        @Test func `a debug server says that it is not optimized`() {
+            let server = RunningProgram.path("amserver")
+            let missing = TestDirectory()
+            let startup = [
+                server, "--config.file=\(missing.path)/none.yml", "--storage.path=\(missing.path)",
+                "--web.listen-address=127.0.0.1:0", "--cluster.listen-address=",
+            ]
+            for command in [[server, "--version"], startup] {
+                #expect(RunningProgram.output(command).contains("This build is not optimized."))
+            }
+        }
+    #endif
+
     @Test func `a preloaded library that sets a variable does not hide the arguments`() {
         let directory = TestDirectory()
         directory.write(
