@@ -1,7 +1,7 @@
 # Commands for development. All targets that build install missing Debian packages first. `make help` prints this list.
 #
 #   make run                      release build, started on :9093 with examples/alertmanager.yml
-#   make dev                      the same with the debug build, which compiles a change in seconds; also builds amtool
+#   make dev                      the same with the debug build, which is not optimized and builds sooner; also builds amtool
 #   make demo                     a Prometheus, a server and a receiver that are already connected
 #   make build                    debug build of everything
 #   make programs                 release build of amserver and amtool, in .build-release/release

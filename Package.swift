@@ -1,18 +1,20 @@
 // swift-tools-version: 6.3
 import PackageDescription
 
-/// Warnings are errors only here, so that a newer compiler or library cannot break a user's release build.
+/// Warnings are errors only in the debug build of CI, so that a newer compiler or library breaks no user's build.
+let rejectsWarnings = Context.environment["AM_WARNINGS_AS_ERRORS"] == "1"
 let inDebug = BuildSettingCondition.when(configuration: .debug)
 
-let strictC: [CSetting] = [.treatAllWarnings(as: .error, inDebug)]
+let strictC: [CSetting] = rejectsWarnings ? [.treatAllWarnings(as: .error, inDebug)] : []
+let strictCXX: [CXXSetting] = rejectsWarnings ? [.treatAllWarnings(as: .error, inDebug)] : []
 
-let strict: [SwiftSetting] = [
-    .swiftLanguageMode(.v6),
-    .enableUpcomingFeature("ExistentialAny"),
-    .enableUpcomingFeature("InternalImportsByDefault"),
-    .enableUpcomingFeature("MemberImportVisibility"),
-    .treatAllWarnings(as: .error, inDebug),
-]
+let strict: [SwiftSetting] =
+    [
+        .swiftLanguageMode(.v6),
+        .enableUpcomingFeature("ExistentialAny"),
+        .enableUpcomingFeature("InternalImportsByDefault"),
+        .enableUpcomingFeature("MemberImportVisibility"),
+    ] + (rejectsWarnings ? [.treatAllWarnings(as: .error, inDebug)] : [])
 
 /// `AM_TESTS=AMWebTests,amtool` keeps only these targets and their dependencies, which saves most build time.
 let chosen = Context.environment["AM_TESTS"]?.split(separator: ",").map(String.init)
@@ -58,9 +60,7 @@ let systemLibraries: [Target] = [
     .systemLibrary(name: "CCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
     .systemLibrary(name: "CCrypt", pkgConfig: "libcrypt", providers: [.apt(["libcrypt-dev"])]),
     .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-    .target(
-        name: "CRE2", cxxSettings: [.treatAllWarnings(as: .error, inDebug)],
-        linkerSettings: [.linkedLibrary("re2")]),
+    .target(name: "CRE2", cxxSettings: strictCXX, linkerSettings: [.linkedLibrary("re2")]),
     .target(name: "CWebUI", exclude: ["ui", "types", "files.inc"], cSettings: strictC),
 ]
 

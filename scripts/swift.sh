@@ -26,17 +26,32 @@ precompile_headers() {
 # The compiler's checks of its own intermediate code take a fifth of a debug build's time. The release build keeps them.
 unverified=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify)
 
+# One compiler process for each module takes less CPU time, but any change recompiles its module. So a first build
+# uses that mode until a source file changes, and from then on the build is incremental. With ONLY or FILTER it is
+# incremental from the start, because an edit is likely to follow. AM_WHOLE_MODULES=1 or 0 sets the mode.
+compiles_whole_modules() {
+    local stamp=.build-debug/whole-modules mode=${AM_WHOLE_MODULES:-}
+    [ -n "$mode${ONLY:-}${FILTER:-}" ] || [ -e .build-debug/debug ] || mode=1
+    if [ "$mode" = 1 ]; then
+        mkdir -p .build-debug && touch $stamp
+    elif [ -e $stamp ] && [ -n "$mode$(find Sources Tests -name '*.swift' -newer $stamp -print -quit)" ]; then
+        echo "The debug build becomes incremental, which recompiles its Swift code once." >&2
+        rm $stamp
+    fi
+    [ -e $stamp ]
+}
+
 case $kind in
 debug)
     # An editor builds in .build, with other options.
     options+=(--scratch-path .build-debug)
     # SwiftPM builds no test program without an index of the tests, but it never reads that of the libraries.
     options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)
+    options+=(-Xcxx -index-store-path -Xcxx '')
     precompile_headers .build-debug -O0
     options+=("${unverified[@]}")
-    # One compiler process for each module takes less CPU time, but any change recompiles its module.
     # Without -num-threads, the compiler would write one object file where SwiftPM expects one for each source file.
-    if [ "${AM_WHOLE_MODULES:-}" = 1 ]; then
+    if compiles_whole_modules; then
         options+=(-Xswiftc -wmo -Xswiftc -disable-batch-mode -Xswiftc -num-threads -Xswiftc 1)
         # Otherwise a second process expands the same macros and checks the same declarations, to write the module.
         options+=(-Xswiftc -no-emit-module-separately-wmo)

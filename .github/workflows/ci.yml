@@ -53,7 +53,7 @@ jobs:
           restore-keys: build-${{ runner.arch }}-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-
       - run: .ci/run
         env:
-          # Otherwise .ci/run takes a restored build for an incremental one, and compiles it again in that slower mode.
+          # The sources are newer than a restored build, which would otherwise change to the slower incremental mode.
           AM_WHOLE_MODULES: "1"
       - if: github.ref_type == 'tag'
         uses: actions/upload-artifact@v6

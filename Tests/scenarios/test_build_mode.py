@@ -1,0 +1,78 @@
+"""When the debug build compiles whole modules, and when its warnings are errors."""
+
+import json
+import os
+import shutil
+import subprocess
+
+import pytest
+
+from scenarios.support import ROOT
+
+pytestmark = [pytest.mark.ci, pytest.mark.part("setup")]
+
+
+@pytest.fixture
+def clone(tmp_path):
+    """A clone whose `swift` only prints its arguments, and leaves the directory of a build."""
+    for name in ("scripts", "Sources", "Tests"):
+        (tmp_path / name).mkdir()
+    shutil.copy(ROOT / "scripts/swift.sh", tmp_path / "scripts")
+    for name, text in (
+        ("scripts/check-swift.sh", ""),
+        ("scripts/precompile-headers.sh", ""),
+        ("swift", 'mkdir -p .build-debug/debug && echo "$@"'),
+    ):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tmp_path / name).chmod(0o755)
+    return tmp_path
+
+
+def mode_after(clone, step):
+    """A step is the name of a file to edit, a variable to set, or empty."""
+    environment = {"PATH": f"{clone}:{os.environ['PATH']}"}
+    if "=" in step:
+        environment.update([step.split("=")])
+    elif step:
+        (clone / step).touch()
+        # Two writes in quick succession may get the same time.
+        for stamp in clone.glob(".build-debug/whole-modules"):
+            os.utime(stamp, (0, 0))
+    command = [clone / "scripts/swift.sh", "debug", "build"]
+    output = subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout
+    return "whole" if "-wmo" in output.split() else "incremental"
+
+
+@pytest.mark.parametrize(
+    "steps, modes",
+    [
+        (["", "", "ONLY=AMCore"], "whole whole whole"),
+        (["", "Sources/Edited.swift", ""], "whole incremental incremental"),
+        (["", "Tests/Edited.swift"], "whole incremental"),
+        (["", "Tests/cache.pyc"], "whole whole"),
+        (["ONLY=AMCore", ""], "incremental incremental"),
+        (["FILTER=Decision", ""], "incremental incremental"),
+        (
+            ["AM_WHOLE_MODULES=0", "AM_WHOLE_MODULES=1", "", "AM_WHOLE_MODULES=0"],
+            "incremental whole whole incremental",
+        ),
+    ],
+)
+def test_a_first_build_compiles_whole_modules_until_a_source_changes(clone, steps, modes):
+    assert [mode_after(clone, step) for step in steps] == modes.split()
+
+
+@pytest.mark.parametrize("value", ["", "1"])
+def test_warnings_are_errors_only_on_request(tmp_path, value):
+    shutil.copy(ROOT / "Package.swift", tmp_path)
+    environment = os.environ | {"AM_WARNINGS_AS_ERRORS": value}
+    command = ["swift", "package", "dump-package"]
+    result = subprocess.run(
+        command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=True
+    )
+    targets = [one for one in json.loads(result.stdout)["targets"] if one["type"] != "system"]
+    assert {"treatAllWarnings" in json.dumps(one["settings"]) for one in targets} == {value == "1"}
+
+
+def test_ci_requests_it():
+    assert "export CI=true AM_WARNINGS_AS_ERRORS=1" in (ROOT / ".ci/run").read_text()
