@@ -124,6 +124,7 @@ package struct Alertmanager: Sendable {
                 own: settings.gossip.name, limits: options.limits.sharing,
                 configuration: tables.settings.contentHash, at: now)
             sharing?.graceTransfer = GraceTransfer(options, at: now.steady)
+            if settings.knowsOffers { sharing?.fetch = InitialFetch(at: now.wall) }
             sharing?.installation = Installation(
                 options, configuration: tables.settings.contentHash, at: now.wall)
         }
@@ -152,6 +153,7 @@ package struct Alertmanager: Sendable {
         }
         if let due = cluster?.wakeAt, due <= now.steady { pass(.wake) }
         if !isStopping, let due = sharing?.wakeAt, due <= now.steady { share(.wake) }
+        reviewSharing()
         if standstill.readsUntil == nil { runDueWork() }
         removeOutdatedTimers()
         _ = tables.labels.recycle()
@@ -237,7 +239,7 @@ package struct Alertmanager: Sendable {
         case .effect(let effect), .replyToRepeatingSender(let effect): out.effects.append(effect)
         case .events(let batch): out.events.append(batch)
         case .publish(let update): pass(.publish(update))
-        case .share(let messages, let name): sendBatch(messages, to: name)
+        case .share(let batch): share(.written(batch))
         case .confirmBeat(let request): confirmBeat(request)
         }
     }

@@ -17,8 +17,8 @@ enum PendingEffect: Sendable {
     case events(EventBatch)
     /// Send a change of this node to the cluster.
     case publish(ClusterUpdate)
-    /// Send alerts to one AMServer node, or to all of them if `to` is nil.
-    case share([PeerMessage], to: NodeName?)
+    /// Send alerts to AMServer nodes.
+    case share(RecordBatch)
     /// Respond to the request that delivered a beat.
     case confirmBeat(RequestID)
 

@@ -26,7 +26,8 @@ extension Alertmanager {
             if let peers = cluster?.peers { shadow?.peersChanged(peers, at: now) }
             let nodes = (cluster?.metadata ?? []).filter(\.peerMetadata.sharesAlerts).map {
                 Installation.Node(
-                    name: $0.name, endpoint: $0.endpoint, configuration: $0.peerMetadata.configuration)
+                    name: $0.name, endpoint: $0.endpoint, configuration: $0.peerMetadata.configuration,
+                    servesFetches: $0.peerMetadata.servesFetches)
             }
             let makesOffers = cluster?.allSupportOffers(nodes.map(\.name)) == true
             share(.peers(nodes, members: cluster?.otherNotifyingMembers ?? [], makesOffers: makesOffers))
@@ -34,10 +35,12 @@ extension Alertmanager {
         case .missedAlerts:
             share(.compare)
             shadow?.loseContact()
+        case .recordsEnded(let outcome): share(.recordsEnded(outcome))
         case .resume:
             reviewHeartbeats(all: true)
             workList.resumesFlushes = true
         case .log(let line): log(line)
+        case .left where sharing?.shutdown != nil: sharing?.shutdown?.hasLeftCluster = true
         case .left: pending.add(.effect(.hasLeft))
         }
     }

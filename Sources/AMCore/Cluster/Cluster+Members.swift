@@ -57,6 +57,7 @@ extension Cluster {
         membersChanged()
         guard member.name != membership.settings.name else { return }
         counters.pings[member.name] = nil
+        roundTrips[member.name] = nil
         endPacketLoss(of: member.name)
         forgetUnreachable()
         // Do not reconnect if a node with another name now has the same address.
@@ -74,6 +75,9 @@ extension Cluster {
         guard membership.member(name)?.state.isGone == false else { return }
         let empty = Histogram(bounds: ClusterCounters.pingBounds, isNative: true)
         counters.pings[name, default: empty].observe(Double(time.count) / 1e9)
+        // A slower ping may only have waited in a queue, so it raises the estimate very little.
+        let ceiling = roundTrips[name].map { $0.nanoseconds + $0.nanoseconds / 100 + 100_000 }
+        roundTrips[name] = GoDuration(nanoseconds: min(time.count, ceiling ?? .max))
     }
 
     // MARK: Warnings

@@ -31,12 +31,21 @@ extension Cluster {
         }
     }
 
-    /// Sends a message about shared alerts to AMServer nodes. A lost message is not retried here, because the
-    /// nodes periodically compare their alerts and exchange those that differ.
-    mutating func share(_ data: [UInt8], alerts: Int, to names: [NodeName], isCompact: Bool) {
+    /// Sends a message about shared alerts to AMServer nodes. A lost message is not retried here, because
+    /// `AlertSharing` repairs the loss.
+    mutating func share(_ data: [UInt8], alerts: Int, to names: [NodeName], isCompact: Bool, ticket: UInt64?)
+    {
         guard !names.isEmpty else { return }
         let part = ClusterCodec.encodePart(key: PeerMessage.key, data: data)
-        events.append(.sendToMembers(names, part, tag: tag(.alerts), isCompact: isCompact))
+        if let ticket {
+            for name in names {
+                let tag = tag(.records(to: name, ticket: ticket))
+                events.append(
+                    .sendToMembers([name], part, tag: tag, isCompact: isCompact, awaitsReceipt: true))
+            }
+        } else {
+            events.append(.sendToMembers(names, part, tag: tag(.alerts), isCompact: isCompact))
+        }
         counters.sharedSent.alerts += UInt64(alerts * names.count)
         counters.sharedSent.bytes += UInt64(data.count * names.count)
     }
@@ -53,6 +62,12 @@ extension Cluster {
             batchEnded(tag, hasFailed: failures > 0)
         case .relayRequest: batchEnded(tag, hasFailed: failures > 0)
         case .alerts: counters.sharedSent.messages += UInt64(max(0, attempts - failures))
+        case .records(let name, let ticket):
+            let hasArrived = attempts > failures
+            if hasArrived { counters.sharedSent.messages += 1 }
+            let outcome = PeerLink.Outcome(
+                peer: name, ticket: ticket, hasArrived: hasArrived, roundTrip: roundTrips[name] ?? .zero)
+            actions.append(.recordsEnded(outcome))
         case .relay, nil: break
         }
     }

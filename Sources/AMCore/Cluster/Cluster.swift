@@ -52,6 +52,8 @@ struct Cluster: Sendable {
     /// Stream messages that are in flight, by the tag with which `Membership` reports their outcome.
     var sends: [UInt64: ReliableSend] = [:]
     private var nextTag: UInt64 = 1
+    /// The time of a round trip to each live node, without the wait in queues.
+    var roundTrips: [NodeName: GoDuration] = [:]
     /// Warnings for operators.
     var warnings = RecentWarnings()
     var packetLoss = PacketLoss()
@@ -99,6 +101,8 @@ struct Cluster: Sendable {
         case relay
         /// A `PeerMessage` about shared alerts.
         case alerts
+        /// A `PeerMessage` with records, whose receipt is awaited.
+        case records(to: NodeName, ticket: UInt64)
     }
 
     /// The progress of the first attempt to join all peers.
@@ -152,13 +156,14 @@ struct Cluster: Sendable {
         case .publish(let update): if !isShadow { publish(update) }
         case .forward(let data, let kind, let subject): forward(data, kind, subject)
         case .relay(let data, let kind, let name): relay(data, kind, to: name)
-        case .share(let data, let alerts, let names, let isCompact):
-            share(data, alerts: alerts, to: names, isCompact: isCompact)
+        case .share(let data, let alerts, let names, let isCompact, let ticket):
+            share(data, alerts: alerts, to: names, isCompact: isCompact, ticket: ticket)
         case .exchangeStates: exchangeStates(using: &random)
         case .merged:
             statesBeingDecoded = max(0, statesBeingDecoded - 1)
             checkCaughtUp()
         case .comparedAlerts: readiness.comparisonContinued(at: now.steady)
+        case .fetched(let progress): readiness.fetchChanged(to: progress, at: now.steady)
         case .newest(let moment): checkClock(moment)
         case .standstill(let standstill): stoodStill(standstill)
         case .wake: wake()

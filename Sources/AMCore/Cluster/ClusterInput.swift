@@ -19,7 +19,8 @@ enum ClusterInput: Sendable {
     case relay([UInt8], kind: ClusterUpdate.Kind, to: String)
     /// Send a message about alerts to AMServer nodes, each on its own stream. `alerts` is the number of
     /// alerts in it. `isCompact` means that it is mostly hashes and deltas, so it is not worth compressing.
-    case share([UInt8], alerts: Int, to: [NodeName], isCompact: Bool)
+    /// If it has a `ticket`, its outcome for each node is reported as `ClusterAction.recordsEnded`.
+    case share([UInt8], alerts: Int, to: [NodeName], isCompact: Bool, ticket: UInt64?)
     /// Exchange the whole state with one node.
     case exchangeStates
     /// The engine has finished merging the state of another node.
@@ -27,6 +28,8 @@ enum ClusterInput: Sendable {
     /// A peer has sent a message of an alert comparison, in which two nodes find the alerts that one of them
     /// lacks. So this node is still receiving the cluster's alerts.
     case comparedAlerts
+    /// The progress of this node's `InitialFetch` has changed.
+    case fetched(InitialFetch.Progress)
     /// The newest timestamp in the records that another node sent, to detect a clock that is ahead.
     case newest(Timestamp)
     /// The process was paused or delayed.
@@ -52,6 +55,8 @@ enum ClusterAction: Sendable {
     case membersChanged
     /// The node may have missed changes of alerts.
     case missedAlerts
+    /// A peer has read a message with a ticket, or sending it has failed.
+    case recordsEnded(PeerLink.Outcome)
     /// The node may notify now: the cluster has settled, and no catch-up is in progress.
     case resume
     case log(LogLine)

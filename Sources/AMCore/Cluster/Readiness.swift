@@ -15,8 +15,8 @@ struct Readiness: Sendable {
     }
 
     /// A new node gets the alerts after the silences, by comparing its alerts with a peer's in several steps.
-    /// No message marks the last step, but the steps are a quarter of a second apart, so the comparison
-    /// counts as finished after this long without one.
+    /// Peers before 0.13.0 do not mark the last step. The steps are a quarter of a second apart, so the
+    /// comparison with such a peer counts as finished after this long without one.
     private static let quietPeriod = GoDuration.seconds(1)
 
     /// Whether the node has received the cluster's state. Once true it stays true, so that a load balancer
@@ -27,6 +27,7 @@ struct Readiness: Sendable {
     /// When to stop waiting for lookups and alerts.
     let deadline: SteadyTime
     private var lastStepAt: SteadyTime?
+    private var fetch: InitialFetch.Progress = .unavailable
 
     init(_ settings: ClusterSettings, at now: SteadyTime) {
         hasState = settings.peers.isEmpty
@@ -38,6 +39,11 @@ struct Readiness: Sendable {
         if lastStepAt != nil { lastStepAt = now }
     }
 
+    mutating func fetchChanged(to progress: InitialFetch.Progress, at now: SteadyTime) {
+        fetch = progress
+        comparisonContinued(at: now)
+    }
+
     /// - Parameter expectsAlerts: Whether this node and a live peer share alerts.
     mutating func update(_ join: Join, expectsAlerts: Bool, at now: SteadyTime) {
         switch join {
@@ -46,7 +52,12 @@ struct Readiness: Sendable {
         case .ended:
             let since = lastStepAt ?? now
             lastStepAt = since
-            wakeAt = expectsAlerts ? min(since + Self.quietPeriod, deadline) : now
+            wakeAt =
+                switch fetch {
+                case .running: deadline
+                case .complete: now
+                case .unavailable: expectsAlerts ? min(since + Self.quietPeriod, deadline) : now
+                }
         }
         if let due = wakeAt, due <= now { (hasState, wakeAt) = (true, nil) }
     }

@@ -8,6 +8,9 @@ import AMText
 /// buckets that differ, with their marks. A then sends its *records* (all that it knows) of the alerts that
 /// differ, and requests those of B. This is one *step*. Differences that do not fit into one step follow a
 /// moment later, up to `SharingLimits.steps` steps. The next periodic comparison finds the rest.
+///
+/// Records that are on their way look like differences, and sending them again would keep a thin link full.
+/// So a comparison waits for them, on both sides.
 extension AlertSharing {
     /// Schedules sending a digest to a peer.
     mutating func scheduleComparison(with name: NodeName, steps: Int) {
@@ -15,6 +18,19 @@ extension AlertSharing {
         known[name]?.steps = max(steps, peer.steps ?? 0)
         let at = now.steady + limits.stepDelay
         compareAt = min(compareAt ?? at, at)
+    }
+
+    /// Whether a comparison with a peer would find differences that are being resolved already.
+    func mustDelayComparison(with name: NodeName) -> Bool { isFetching || links[name]?.isBusy == true }
+
+    /// Sets the timer if a comparison no longer has to wait.
+    mutating func resumeComparisons() {
+        guard compareAt == nil, peers.contains(where: isComparisonDue) else { return }
+        compareAt = now.steady + limits.stepDelay
+    }
+
+    private func isComparisonDue(with name: NodeName) -> Bool {
+        known[name]?.steps != nil && !mustDelayComparison(with: name)
     }
 
     /// Schedules sending a digest to any one of the peers.
@@ -43,7 +59,7 @@ extension AlertSharing {
     /// Sends a digest to the peers for which that is scheduled.
     mutating func sendDigests() {
         compareAt = nil
-        let due = known.filter { $0.value.steps != nil }.keys.sorted()
+        let due = peers.filter(isComparisonDue)
         guard !due.isEmpty else { return }
         requestGraceChunks(from: peers)
         var message = header()
@@ -57,35 +73,50 @@ extension AlertSharing {
 
     /// Responds to the digest of a peer with a list of the alerts in buckets that differ.
     mutating func compare(_ other: [UInt64], of name: NodeName, steps: Int) {
-        let own = digest
-        let differing = other.indices.filter { other[$0] != own[$0] }
+        guard !mustDelayComparison(with: name) else { return scheduleComparison(with: name, steps: steps) }
+        let differing = buckets(differingFrom: other)
         guard !differing.isEmpty else { return }
         // Not all buckets may fit into one message, so continue after the last bucket that was listed before.
         let first = differing.firstIndex { $0 >= nextBucket } ?? 0
-        let ordered = differing[first...] + differing[..<first]
+        let ordered = Array(differing[first...] + differing[..<first])
+        var message = marks(of: ordered)
+        message.steps = steps
+        nextBucket = ordered[message.markedBuckets.count - 1] + 1
+        send(message, to: [name])
+        if message.markedBuckets.count < differing.count { scheduleComparison(with: name, steps: steps - 1) }
+    }
+
+    /// The buckets in which a peer's digest differs from this node's, in ascending order.
+    func buckets(differingFrom other: [UInt64]) -> [Int] {
+        let own = digest
+        return other.indices.filter { other[$0] != own[$0] }
+    }
+
+    /// Creates a message that lists the alerts in the first of these buckets, as many as fit into one step.
+    func marks(of buckets: [Int]) -> PeerMessage {
         var sizes = [Int](repeating: 0, count: PeerMessage.buckets)
         forEachCompared { _, alert in sizes[PeerMessage.bucket(of: alert.fingerprint)] += 1 }
-        var chosen: [Int] = []
+        var listedBuckets: Set<Int> = []
         var remaining = limits.marksPerStep
-        for bucket in ordered where chosen.isEmpty || sizes[bucket] <= remaining {
-            chosen.append(bucket)
+        for bucket in buckets {
+            guard listedBuckets.isEmpty || sizes[bucket] <= remaining else { break }
+            listedBuckets.insert(bucket)
             remaining -= sizes[bucket]
         }
-        nextBucket = (chosen.last ?? 0) + 1
-        let wanted = Set(chosen)
         var message = header()
-        message.markedBuckets = chosen.sorted()
-        message.steps = steps
+        message.markedBuckets = listedBuckets.sorted()
         forEachCompared { _, alert in
-            if wanted.contains(PeerMessage.bucket(of: alert.fingerprint)) { message.marks.append(alert) }
+            if listedBuckets.contains(PeerMessage.bucket(of: alert.fingerprint)) {
+                message.marks.append(alert)
+            }
         }
-        send(message, to: [name])
-        if chosen.count < differing.count { scheduleComparison(with: name, steps: steps - 1) }
+        return message
     }
 
     /// Compares the alerts that a peer lists. Sends this node's records of those that differ, and asks for
     /// the peer's.
-    mutating func compare(_ message: PeerMessage, _ reader: AlertReader) {
+    /// - Returns: Whether it has asked for any.
+    mutating func compare(_ message: PeerMessage, _ reader: AlertReader) -> Bool {
         var listed = Set<Fingerprint>(minimumCapacity: message.marks.count)
         var differing: [AlertSlot] = []
         var reply = header()
@@ -111,16 +142,16 @@ extension AlertSharing {
             differing.append(slot)
         }
         reply.steps = message.steps
+        reply.fetchStep = message.fetchStep
         if !reply.wanted.isEmpty { send(reply, to: [message.from]) }
-        if sendRecords(of: differing, to: message.from, reader) {
-            scheduleComparison(with: message.from, steps: message.steps - 1)
-        }
+        sendRecords(of: differing, to: message.from, reader)
+        return !reply.wanted.isEmpty
     }
 
     /// Sends the alerts that a peer asks for.
-    mutating func reply(_ wanted: [Fingerprint], of name: NodeName, steps: Int, _ reader: AlertReader) {
-        let slots = Set(wanted).compactMap { reader.alerts.find($0) }.sorted()
-        if sendRecords(of: slots, to: name, reader) { scheduleComparison(with: name, steps: steps - 1) }
+    mutating func reply(to request: PeerMessage, _ reader: AlertReader) {
+        let slots = request.wanted.compactMap { reader.alerts.find($0) }.sorted()
+        sendRecords(of: slots, to: request.from, reader)
     }
 
     /// The sums of the marks of each bucket.

@@ -19,7 +19,9 @@ extension AlertSharing {
     /// that it is kept for at most `retention`, and only if some node's version still fires or a peer went
     /// missing recently.
     func isNeeded(_ slot: AlertSlot, _ times: AlertTimes, retention: GoDuration) -> Bool {
-        if entry(slot)?.isQueued == true { return true }
+        if entry(slot)?.isQueued == true || links.values.contains(where: { $0.hasQueuedTimes(of: slot) }) {
+            return true
+        }
         let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true
         let span =
             firesAtPeer || endedEarly.contains(slot) ? retention : min(limits.resolvedRetention, retention)

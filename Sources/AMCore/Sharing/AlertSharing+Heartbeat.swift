@@ -10,11 +10,16 @@ extension AlertSharing {
         findProblems()
         forgetLost()
         guard let chosen = responsivePeers.randomElement(using: &random) else { return }
-        send(header(), to: peers.filter { $0 != chosen })
-        var message = header()
-        message.digest = digest
-        message.steps = limits.steps
-        send(message, to: [chosen])
+        if mustDelayComparison(with: chosen) {
+            send(header(), to: peers)
+            scheduleComparison(with: chosen, steps: limits.steps)
+        } else {
+            send(header(), to: peers.filter { $0 != chosen })
+            var message = header()
+            message.digest = digest
+            message.steps = limits.steps
+            send(message, to: [chosen])
+        }
         requestGraceChunks(from: peers)
     }
 

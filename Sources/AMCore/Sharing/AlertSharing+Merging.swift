@@ -22,13 +22,17 @@ extension AlertSharing {
         } else if !message.records.isEmpty {
             actions.append(.merge(message.records, origins: numbers(of: message.names)))
         }
-        if !message.offers.isEmpty { replyToOffers(of: message, reader) }
+        // A node that is still fetching would request the details of every alert that it lacks. The peer
+        // repeats offers that get no response.
+        if !message.offers.isEmpty, !isFetching { replyToOffers(of: message, reader) }
         if message.repliedNumber != 0 { queueAcceptedDetails(message, reader) }
-        if !message.digest.isEmpty { compare(message.digest, of: message.from, steps: message.steps) }
-        if !message.markedBuckets.isEmpty { compare(message, reader) }
-        if !message.wanted.isEmpty {
-            reply(message.wanted, of: message.from, steps: message.steps, reader)
+        if message.steps > 0, !message.records.isEmpty {
+            fetch?.recordProgress(from: message.from, timeoutAt: now.steady + limits.heartbeat)
         }
+        if let step = message.fetchStep { return handle(step, of: message, reader) }
+        if !message.digest.isEmpty { compare(message.digest, of: message.from, steps: message.steps) }
+        if !message.markedBuckets.isEmpty { _ = compare(message, reader) }
+        if !message.wanted.isEmpty { reply(to: message, reader) }
     }
 
     /// Maps node names to their numbers in `OriginTable`. If the table is full, names that no register uses

@@ -42,11 +42,7 @@ extension AlertSharing {
             }
             if isWanted, !entry.isQueued {
                 entry.sendPending(origins, makesOffers: makesOffers)
-                // If the record has a body (labels and details), a peer that lacks the alert creates it from
-                // the record. So also include the registers that are newer than this node's, because they may
-                // show that the alert is resolved.
-                let sinceOwn = entry.registers.all.drop { $0.origin != OriginTable.own }
-                let registers = sinceOwn.prefix(hasBody ? sinceOwn.count : 1)
+                let registers = entry.registersToAnnounce(withBody: hasBody)
                 let body = hasBody ? reader.body(of: slot) : nil
                 if mustWaitForDisk {
                     entry.batch = lastBatch + 1
@@ -69,45 +65,10 @@ extension AlertSharing {
         }
         let isFull = !outbox.isEmpty
         if !isFull || !remaining.isEmpty { outbox = remaining + outbox }
-        for message in refreshes.finish() { send(message, to: peers) }
-        sendWhenWritten(changes.finish(), to: nil)
+        sendOrQueue(refreshes.finish(), reader)
+        let changed = changes.finish()
+        if !changed.isEmpty { sendWhenWritten(.forAllPeers(changed)) }
         scheduleBatch(afterFull: isFull)
-    }
-
-    /// Before a shutdown, sends everything that was postponed, because the peers cannot ask for it later.
-    /// Then tells them that this node is leaving.
-    mutating func sendAllAndLeave(_ reader: AlertReader) {
-        guard !peers.isEmpty else { return }
-        releaseAllAnnouncements()
-        queueDetails(of: offers.takeAll())
-        queueDelayed()
-        while !outbox.isEmpty {
-            let before = outbox.count
-            sendBatch(reader)
-            if outbox.count == before { break }
-        }
-        var goodbye = header()
-        goodbye.isLeaving = true
-        send(goodbye, to: peers)
-    }
-
-    /// Sends one peer the registers, labels and details of alerts. Stops after about
-    /// `SharingLimits.recordsPerStep` bytes, or if too many batches wait for the disk.
-    /// - Returns: Whether some alerts were left out.
-    mutating func sendRecords(of slots: [AlertSlot], to name: NodeName, _ reader: AlertReader) -> Bool {
-        var packer = RecordPacker(header: plainHeader, size: limits.messageBytes)
-        var isCut = false
-        for slot in slots {
-            guard packer.bytes < limits.recordsPerStep, !isBlocked else {
-                isCut = true
-                break
-            }
-            guard let entry = entry(slot), !entry.registers.isEmpty else { continue }
-            packer.add(entry, reader.body(of: slot), entry.registers.all, origins)
-            entries[taken: slot].isOwnSent = true
-        }
-        sendWhenWritten(packer.finish(), to: name)
-        return isCut
     }
 
     mutating func send(_ message: PeerMessage, to names: [NodeName]) {
@@ -116,10 +77,9 @@ extension AlertSharing {
 
     /// Sends a batch when this node's changes are on disk, so that no node receives an update that is not on
     /// disk here.
-    private mutating func sendWhenWritten(_ messages: [PeerMessage], to name: NodeName?) {
-        guard !messages.isEmpty else { return }
+    mutating func sendWhenWritten(_ batch: RecordBatch) {
         lastBatch += 1
-        actions.append(.sendWhenWritten(messages, to: name))
+        actions.append(.sendWhenWritten(batch))
     }
 
     /// Creates a message that only identifies this node and gives the time of its clock.
@@ -128,6 +88,7 @@ extension AlertSharing {
         message.configuration = configuration
         message.installation = installation?.id ?? 0
         message.wall = time.ownWall
+        message.isLeaving = shutdown != nil
         return message
     }
 

@@ -14,6 +14,7 @@ import AMText
 ///   and a peer that lacks them requests them.
 /// - A *comparison* repairs lost messages: two nodes exchange hashes of their alerts (a *digest*), and then
 ///   the alerts that differ.
+/// - Records that exceed the capacity of the link to a peer wait in its `PeerLink`.
 struct AlertSharing: Sendable {
     let own: NodeName
     let limits: SharingLimits
@@ -57,6 +58,14 @@ struct AlertSharing: Sendable {
     var announcements = Announcements()
     var offers = OfferQueue()
     var graceTransfer: GraceTransfer?
+    /// Nil once this node is ready.
+    var fetch: InitialFetch?
+    /// The records that are in flight to each of `peers`, or wait for it.
+    var links: [NodeName: PeerLink] = [:]
+    /// The number of the last message that was counted against a link's window.
+    var lastTicket: UInt64 = 0
+    /// Nil until this node shuts down.
+    var shutdown: Shutdown?
     /// When the last batch was sent.
     var sentAt: SteadyTime?
     /// Batches that must wait for the disk are numbered. `lastBatch` is the last one that was created, and
@@ -117,6 +126,7 @@ struct AlertSharing: Sendable {
             reviewCoverage()
             coverage.members = members
             installation?.nodes = nodes
+            fetch?.servers = nodes.filter(\.servesFetches).map(\.name)
             if installation == nil { setPeers(nodes.map(\.name), reader, using: &random) }
             reviewInstallation(reader, using: &random)
             setMakesOffers(makesOffers)
@@ -129,6 +139,13 @@ struct AlertSharing: Sendable {
             completeEntries(reader)
             mergeAndReply(message, reader, isLate: isLate)
         case .compare: compareWithAnyPeer(using: &random)
+        case .written(let batch):
+            lastSentBatch += 1
+            sendWritten(batch, reader)
+        case .recordsEnded(let outcome):
+            links[outcome.peer]?.record(outcome, reader, at: now.steady)
+            sendQueued(to: outcome.peer, reader)
+        case .ready: fetch = nil
         case .wake:
             reviewAnnouncements()
             if let delayedCheckAt, delayedCheckAt <= now.steady { sendDelayed(reader) }
@@ -141,9 +158,12 @@ struct AlertSharing: Sendable {
                 installation?.beginRound()
                 reviewInstallation(reader, using: &random)
                 sendHeartbeat(using: &random)
+                resendLost(reader)
             }
         case .leave: sendAllAndLeave(reader)
         }
+        if fetch != nil { reviewFetch(using: &random) }
+        resumeComparisons()
         defer { actions = [] }
         return actions
     }
@@ -151,12 +171,9 @@ struct AlertSharing: Sendable {
     /// When the next timer is due.
     var wakeAt: SteadyTime {
         let nextBatch = earliest(sendAt, earliest(announcements.nextDeadline, delayedCheckAt))
-        let next = earliest(nextBatch, earliest(offerAt, compareAt))
+        let next = earliest(nextBatch, earliest(offerAt, earliest(compareAt, fetch?.askAt)))
         return min(heartbeatAt, next ?? heartbeatAt)
     }
-
-    /// Records that the oldest batch that waited for the disk has been written and is being sent.
-    mutating func recordBatchSent() { lastSentBatch += 1 }
 
     /// Whether too many batches wait for the disk.
     var isBlocked: Bool { lastBatch - lastSentBatch >= limits.waitingBatches }
@@ -227,20 +244,22 @@ struct AlertSharing: Sendable {
             // This marks only a peer that vanished. One that announced its shutdown is no longer in `known`.
             known[name]?.lostAt = now.steady
             known[name]?.steps = nil
+            links[name] = nil
         }
         let fresh = live.filter { !before.contains($0) }
         guard !fresh.isEmpty else { return }
         coverage.incompleteAt = now.steady
         for name in fresh {
+            links[name] = PeerLink(limits)
             if known[name] == nil { evictLostPeerIfFull() }
             known[name, default: PeerKnowledge(at: now.steady)].lostAt = nil
             known[name]?.receivedAt = now.steady
         }
         send(header(), to: fresh)
         offerAll(to: fresh)
-        // If at least half of the peers are new, it is probably this node that has just joined. So it fetches
-        // the alerts by a comparison with one of them. The status message above goes first, so that the peer
-        // knows this node's clock offset before the comparison.
+        // If at least half of the peers are new, it is probably this node that has just joined. So it
+        // compares its alerts with one of them. The status message above goes first, so that the peer knows
+        // this node's clock offset before the comparison.
         if 2 * fresh.count >= live.count, let chosen = fresh.randomElement(using: &random) {
             scheduleComparison(with: chosen, steps: limits.steps)
         }
@@ -255,7 +274,7 @@ struct AlertSharing: Sendable {
             for slot in entries.indices { entries[slot]?.updateMarkAndEnd(origins, makesOffers: makesOffers) }
             if !makesOffers { queueDetails(of: Array(entries.indices)) }
         }
-        if !makesOffers { _ = offers.takeAll() }
+        if !makesOffers { _ = offers.takeAll(unknownTo: peers) }
     }
 
     /// Forgets the peer that was heard from least recently among the lost ones, if too many are remembered.

@@ -15,17 +15,24 @@ extension Alertmanager {
         runThroughWorkList(actions.map(FeatureAction.sharing))
     }
 
+    /// Ends the initial fetch once the node is ready, and a shutdown once the peers have all records.
+    mutating func reviewSharing() {
+        if sharing?.fetch != nil, hasClusterState { share(.ready) }
+        if isStopping, sharing?.takeEndOfShutdown() == true { pending.add(.effect(.hasLeft)) }
+    }
+
     mutating func applySharingAction(_ action: SharingAction) {
         switch action {
-        case .send(let message, let names):
+        case .send(let message, let names, let ticket):
             let withDifferences = cluster?.allSupportOffers(names) == true
             let data = message.encoded(withDifferences: withDifferences)
             // A *compact* message is sent uncompressed, because it is mostly hashes and deltas, which do not
             // compress. But a digest (the hash sums by which nodes compare alerts) is mostly zeros if there
             // are few alerts, so a message with such a digest is not compact.
             let isCompact = withDifferences && 2 * message.digest.count { $0 == 0 } <= message.digest.count
-            pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact))
-        case .sendWhenWritten(let messages, let name): pending.add(.share(messages, to: name))
+            pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact, ticket: ticket))
+        case .sendWhenWritten(let batch): pending.add(.share(batch))
+        case .fetched(let progress): pass(.fetched(progress))
         case .merge(let records, let origins):
             for record in records { merge(record, origins: origins) }
             sharing?.reviewAnnouncements()
@@ -38,13 +45,6 @@ extension Alertmanager {
             if chunk.isLast { tables.gapTracker.recordTransfer(completeFrom: now.wall + chunk.incompleteFor) }
         case .log(let line): log(line)
         }
-    }
-
-    /// Sends a batch that is on disk now.
-    mutating func sendBatch(_ messages: [PeerMessage], to name: NodeName?) {
-        sharing?.recordBatchSent()
-        let names = name.map { [$0] } ?? sharing?.peers ?? []
-        runThroughWorkList(messages.map { FeatureAction.sharing(.send($0, to: names)) })
     }
 
     /// Handles a message of another AMServer node.

@@ -17,6 +17,8 @@ struct Installation: Sendable {
         /// The hash of the configuration that the node started with, or 0 if it runs a version before 0.4.0,
         /// which shares alerts with every node.
         var configuration: UInt64
+        /// Whether it supports an `InitialFetch`.
+        var servesFetches: Bool
     }
 
     /// What the last messages of a node have said.
@@ -54,6 +56,9 @@ struct Installation: Sendable {
 
     /// The nodes that have sent a message and belong to another installation.
     var strangers: [Node] { nodes.filter { claims[$0.name].map { !isOwn($0.id) } ?? false } }
+
+    /// Whether a node has sent a message, so that it is known to which installation it belongs.
+    func hasHeard(from name: NodeName) -> Bool { claims[name] != nil }
 
     /// Whether an ID belongs to this installation. 0 does, because nodes that share with every node send it:
     /// all before 0.4.0, and up to 0.9.0 those with a cluster label.

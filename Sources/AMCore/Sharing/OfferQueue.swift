@@ -74,10 +74,12 @@ struct OfferQueue: Sendable {
         return (slots.slots, peers)
     }
 
-    /// Empties the queue and returns all alerts that a peer may still request, in ascending order.
-    mutating func takeAll() -> [AlertSlot] {
+    /// Empties the queue and returns the alerts whose details none of `peers` is known to have, in ascending
+    /// order. If one of them has responded to an offer, the others can get the details from that peer.
+    mutating func takeAll(unknownTo peers: [NodeName]) -> [AlertSlot] {
         var all = current
-        for slot in previous.slots + overdue.slots + unanswered.flatMap(\.slots) { all.insert(slot) }
+        let unknown = unanswered.filter { peers.allSatisfy($0.peers.contains) }
+        for slot in previous.slots + overdue.slots + unknown.flatMap(\.slots) { all.insert(slot) }
         (current, previous, overdue, unanswered) = (SlotSet(), SlotSet(), SlotSet(), [])
         return all.slots
     }

@@ -18,8 +18,11 @@ struct PeerKnowledge: Sendable {
     /// If a comparison of alerts with this peer is scheduled, how many exchanges it may take. Otherwise nil.
     var steps: Int?
     /// The differences between its clock and this node's clock when a message arrived.
-    /// The last few, oldest first.
+    /// The last few, oldest first. Messages that arrive within `sampleSpan` make one sample, so that a burst of
+    /// messages that have waited cannot displace all accurate samples.
     private var samples: [(at: SteadyTime, ahead: GoDuration)] = []
+
+    private static let sampleSpan = GoDuration.seconds(4)
 
     init(at now: SteadyTime) { (receivedAt, knownSince) = (now, now) }
 
@@ -31,6 +34,10 @@ struct PeerKnowledge: Sendable {
         receivedAt = now.steady
         lostAt = nil
         guard let wall else { return }
+        if let last = samples.last, now.steady - last.at < Self.sampleSpan {
+            samples[samples.count - 1].ahead = max(last.ahead, wall - now.wall)
+            return
+        }
         if samples.count == 8 { samples.removeFirst() }
         samples.append((now.steady, wall - now.wall))
     }

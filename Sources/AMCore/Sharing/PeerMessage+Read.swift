@@ -102,6 +102,7 @@ extension PeerMessage {
         case (21, .varint(let number)): greeting = .accepts(number)
         case (22, .varint(let number)): graceRequest = UInt32(clamping: number)
         case (23, .bytes(let inner)): graceChunk = try Self.graceChunk(inner)
+        case (24, .bytes(let inner)): fetchStep = try Self.fetchStep(inner)
         default: break
         }
     }
@@ -119,6 +120,20 @@ extension PeerMessage {
             }
         }
         return chunk
+    }
+
+    private static func fetchStep(_ bytes: ArraySlice<UInt8>) throws(ClusterCodecError) -> FetchStep {
+        var step = FetchStep(number: 0, bucket: 0)
+        var reader = ProtobufReader(bytes)
+        while let field = try reader.field() {
+            switch (field.number, field.value) {
+            case (1, .varint(let number)): step.number = number
+            case (2, .varint(let number)): step.bucket = Int(min(number, UInt64(buckets)))
+            case (3, .varint(let number)): step.isPeerFetching = number != 0
+            default: break
+            }
+        }
+        return step
     }
 
     private static func missingSenders(_ bytes: ArraySlice<UInt8>) throws(ClusterCodecError) -> MissingSenders

@@ -56,6 +56,13 @@ extension PeerMessage {
                 inner.int(3, graceChunk.incompleteFor.nanoseconds)
             }
         }
+        if let fetchStep {
+            out.message(24) { inner in
+                inner.uint(1, fetchStep.number, .always)
+                inner.uint(2, UInt64(fetchStep.bucket))
+                inner.bool(3, fetchStep.isPeerFetching)
+            }
+        }
         return out.bytes
     }
 

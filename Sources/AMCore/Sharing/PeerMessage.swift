@@ -100,6 +100,20 @@ package struct PeerMessage: Sendable, Hashable {
         var isLast: Bool { next <= start }
     }
 
+    /// Marks the messages of one step of an `InitialFetch`. Without a digest, marks or wanted alerts, the message
+    /// says that the step is over and all its records have arrived.
+    package struct FetchStep: Sendable, Hashable {
+        /// Chosen by the new node, so that it can ignore responses to an earlier step.
+        package var number: UInt64
+        /// With the digest, the first bucket to compare. Otherwise the first bucket of the next step, or
+        /// `PeerMessage.buckets` if there is none.
+        package var bucket: Int
+        /// Whether the responding node was itself still fetching the alerts, in this or an earlier step.
+        package var isPeerFetching = false
+
+        package init(number: UInt64, bucket: Int) { (self.number, self.bucket) = (number, bucket) }
+    }
+
     /// The handshake with a node that is not yet known to belong to the same `Installation`.
     package enum Greeting: Sendable, Hashable {
         /// The sender has run since this time.
@@ -124,7 +138,7 @@ package struct PeerMessage: Sendable, Hashable {
     package var greeting: Greeting?
     /// The sender's clock when the message was written.
     package var wall = Timestamp.epoch
-    /// Whether this is the sender's last message before a graceful shutdown.
+    /// Whether the sender is shutting down gracefully.
     package var isLeaving = false
     package var missingSenders = MissingSenders()
     /// Nodes that other fields refer to, so that each name is written once.
@@ -139,7 +153,8 @@ package struct PeerMessage: Sendable, Hashable {
     package var marks: [Mark] = []
     /// Alerts whose records the sender asks for.
     package var wanted: [Fingerprint] = []
-    /// How many more times the comparison may be repeated if the differences do not fit into one exchange.
+    /// How many more times the comparison may be repeated if the differences do not fit into one exchange. With
+    /// records, 1 says that a comparison has asked for them.
     package var steps = 0
     /// Offers, and the number that the response to them must quote.
     package var offers: [Offer] = []
@@ -151,6 +166,7 @@ package struct PeerMessage: Sendable, Hashable {
     /// Requests the recipient's alerts that are in their resolve grace, from this slot on.
     package var graceRequest: UInt32?
     package var graceChunk: GraceChunk?
+    package var fetchStep: FetchStep?
 
     package init(from: NodeName) { self.from = from }
 

@@ -105,6 +105,14 @@ struct SharedAlert: Sendable {
         updateMarkAndEnd(origins, makesOffers: makesOffers)
     }
 
+    /// The registers with which this node sends its own update. If the record has a body (labels and details),
+    /// a peer that lacks the alert creates it from the record. So it also gets the registers that are newer
+    /// than this node's, because they may show that the alert is resolved.
+    func registersToAnnounce(withBody: Bool) -> ArraySlice<AlertRegister> {
+        let sinceOwn = registers.all.drop { $0.origin != OriginTable.own }
+        return sinceOwn.prefix(withBody ? sinceOwn.count : 1)
+    }
+
     /// Limits the `endsAt` of this node's unsent register (`pending`) to the time of the alert's resolution,
     /// if a peer has received that resolution since.
     ///

@@ -16,6 +16,11 @@ enum SharingInput: Sendable {
     case message(PeerMessage, isLate: Bool)
     /// This node may have missed changes: compare its alerts with those of a peer.
     case compare
+    /// The changes before a batch are on disk.
+    case written(RecordBatch)
+    case recordsEnded(PeerLink.Outcome)
+    /// This node reports that it is ready, with or without all alerts.
+    case ready
     /// `wakeAt` has come.
     case wake
     /// Send everything that was postponed, and then tell the peers that this node is shutting down.
@@ -24,11 +29,13 @@ enum SharingInput: Sendable {
 
 /// What the caller of `AlertSharing.handle` must do, in order.
 enum SharingAction: Sendable {
-    /// Send a message at once. It contains nothing that must be written to disk first.
-    indirect case send(PeerMessage, to: [NodeName])
-    /// Send a batch as soon as all changes so far are on disk, and call `recordBatchSent` then. A nil recipient
-    /// means all peers.
-    case sendWhenWritten([PeerMessage], to: NodeName?)
+    /// Send a message at once. It contains nothing that must be written to disk first. If it has a ticket,
+    /// report its outcome for each node as `recordsEnded`.
+    indirect case send(PeerMessage, to: [NodeName], ticket: UInt64? = nil)
+    /// Return the batch as `written` as soon as all changes so far are on disk.
+    indirect case sendWhenWritten(RecordBatch)
+    /// The progress of the `InitialFetch` has changed.
+    case fetched(InitialFetch.Progress)
     /// Merge what another node knows of alerts: look up each record's alert and call `AlertSharing.merge`. An
     /// alert may occur twice. `origins` maps the indices of the message's node names to their numbers in
     /// `OriginTable`.
@@ -38,6 +45,13 @@ enum SharingAction: Sendable {
     /// Like `merge`, but also accept expired alerts.
     indirect case mergeGraceChunk(PeerMessage.GraceChunk, [PeerMessage.Record], origins: [UInt16?])
     case log(LogLine)
+}
+
+/// Messages with records that wait for the disk.
+enum RecordBatch: Sendable {
+    case forAllPeers([PeerMessage])
+    /// A message from the queues of a peer, which already counts against its window.
+    indirect case forPeer(NodeName, PeerMessage, ticket: UInt64)
 }
 
 /// What alert sharing reads of the engine's tables. Do not store it: while it exists, changing a table causes

@@ -35,8 +35,9 @@ package struct SharingLimits: Sendable {
     package var heartbeat: GoDuration = .seconds(10)
     /// The maximum number of alerts that one step of a comparison lists.
     package var marksPerStep = 8192
-    /// The approximate size in bytes of the records that one step of a comparison sends.
-    package var recordsPerStep = 4 << 20
+    /// The limits of a peer's `SendWindow`, in bytes. It starts at `messageBytes`.
+    package var minWindow = 32 << 10
+    package var maxWindow = 8 << 20
     /// The maximum number of steps of one comparison, and the time between them.
     package var steps = 200
     package var stepDelay: GoDuration = .milliseconds(250)
@@ -65,6 +66,9 @@ package struct SharingLimits: Sendable {
     /// `missingRefreshes` updates of it came through other nodes.
     package var missingFor: GoDuration = .minutes(30)
     package var missingRefreshes: UInt8 = 8
+    /// How long a node that shuts down keeps sending the records that its peers lack. It leaves time to
+    /// close the journal within the 10 s after which `docker stop` kills the process.
+    package var shutdownTimeout: GoDuration = .seconds(5)
     /// The maximum number of peers that are remembered, including those that left.
     package var peers = 256
 

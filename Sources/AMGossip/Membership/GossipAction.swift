@@ -29,6 +29,9 @@ package struct Dial: Sendable, Equatable {
     package let message: StreamMessage
     /// Whether the other side sends a response.
     package let awaitsReply: Bool
+    /// Whether a message without a response counts as written only when the other side has read it, and not
+    /// already when it is in the socket's buffer.
+    package var awaitsReceipt = false
     /// The timeout for the whole stream if it is a ping, otherwise for each of its steps.
     package let timeout: Nanoseconds
     let form: WireForm

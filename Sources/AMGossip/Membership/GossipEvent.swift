@@ -35,8 +35,8 @@ package enum GossipEvent: Sendable {
     /// message about the same subject.
     case broadcast([UInt8], about: NodeName? = nil)
     /// An application message to send to the named members that are live, each on its own stream. With
-    /// `isCompact`, the message is not compressed.
-    case sendToMembers([NodeName], [UInt8], tag: UInt64, isCompact: Bool = false)
+    /// `isCompact`, the message is not compressed. For `awaitsReceipt`, see `Dial`.
+    case sendToMembers([NodeName], [UInt8], tag: UInt64, isCompact: Bool = false, awaitsReceipt: Bool = false)
     /// Exchange state with these nodes, to join a cluster or to heal a network partition.
     case join([Endpoint])
     /// Leave the cluster.

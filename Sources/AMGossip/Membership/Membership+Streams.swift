@@ -35,15 +35,16 @@ extension Membership {
     /// Opens a stream, or returns false if too many are open.
     mutating func dial(
         _ message: StreamMessage, to endpoint: Endpoint, _ exchange: OutgoingStream, timeout: Nanoseconds,
-        isCompact: Bool = false, _ step: inout Step
+        isCompact: Bool = false, awaitsReceipt: Bool = false, _ step: inout Step
     ) -> Bool {
         guard let id = register(exchange) else { return false }
         let awaitsReply = if case .reliableSend = exchange { false } else { true }
         var form = settings.form
         if isCompact { form.isCompressing = false }
-        let dial = Dial(
+        var dial = Dial(
             id: .dialled(id), to: endpoint, message: message, awaitsReply: awaitsReply, timeout: timeout,
             form: form)
+        dial.awaitsReceipt = awaitsReceipt
         step.actions.append(.dial(dial))
         return true
     }
@@ -226,7 +227,8 @@ extension Membership {
     // MARK: Sending to members
 
     mutating func startSend(
-        _ message: [UInt8], to names: [NodeName], _ tag: UInt64, isCompact: Bool, _ step: inout Step
+        _ message: [UInt8], to names: [NodeName], _ tag: UInt64, isCompact: Bool, awaitsReceipt: Bool,
+        _ step: inout Step
     ) {
         let targets = liveMembers.filter { member in
             member.name != settings.name && names.contains(member.name)
@@ -235,7 +237,7 @@ extension Membership {
         for target in targets {
             let isTaken = dial(
                 .user(message), to: target.endpoint, .reliableSend(tag), timeout: settings.streamTimeout,
-                isCompact: isCompact, &step)
+                isCompact: isCompact, awaitsReceipt: awaitsReceipt, &step)
             if !isTaken {
                 progress.ended += 1
                 progress.failures += 1

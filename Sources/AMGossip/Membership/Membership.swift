@@ -121,8 +121,8 @@ package struct Membership: Sendable {
         case .ended(.dialled(let id), let end): handleStreamEnd(end, id, &step)
         case .localState(let state): handleLocalState(state, &step)
         case .broadcast(let message, let subject): queue(message, about: subject)
-        case .sendToMembers(let names, let message, let tag, let isCompact):
-            startSend(message, to: names, tag, isCompact: isCompact, &step)
+        case .sendToMembers(let names, let message, let tag, let isCompact, let awaitsReceipt):
+            startSend(message, to: names, tag, isCompact: isCompact, awaitsReceipt: awaitsReceipt, &step)
         case .join(let endpoints):
             for endpoint in endpoints { beginPushPull(with: endpoint, isJoin: true, &step) }
         case .leave: leave(&step)

@@ -88,10 +88,7 @@ final class DialledStream {
         case .receipt: break
         case .written:
             if streams.tls != nil { streams.shared.tally.add(\.streamsSent) }
-            guard dial.awaitsReply else {
-                streams.kept.keep(connection, after: dial, hasReceipt: false)
-                return end(.ended(dial.id, .written))
-            }
+            guard dial.awaitsReply else { return handOver() }
             connection.limit(deadline)
             connection.beginReading()
         case .message(let message):
@@ -103,6 +100,20 @@ final class DialledStream {
         case .failed(let text, _):
             end(.ended(dial.id, .failed(text)))
         }
+    }
+
+    /// Gives the connection to the pool. The wait for a receipt does not count against the limit of outgoing
+    /// streams, because a frozen peer would then delay the messages to all others.
+    private func handOver() {
+        guard dial.awaitsReceipt else {
+            streams.kept.keep(connection, after: dial, hasReceipt: false)
+            return end(.ended(dial.id, .written))
+        }
+        isOver = true
+        streams.kept.keepUntilReceipt(connection, after: dial) { [shared = streams.shared, id = dial.id] in
+            shared.deliver(.ended(id, $0))
+        }
+        streams.ended()
     }
 
     private func end(_ event: GossipEvent) {

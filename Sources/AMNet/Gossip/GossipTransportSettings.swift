@@ -11,9 +11,9 @@ package struct GossipTransportSettings: Sendable {
     package var label: [UInt8] = []
     /// The timeout for reading the message of an accepted stream, and for writing the reply.
     package var streamTimeout = Nanoseconds.seconds(10)
-    /// How long to wait for the peer to confirm a message that was sent on a reused connection. After that,
-    /// the message is resent on a new connection. The wait is short, so that the message still arrives before
-    /// this node asks other nodes to relay it.
+    /// How long the peer may stay silent after a message on a reused connection, in addition to two round
+    /// trips. After that, the message is resent on a new connection. The wait is short, so that the message
+    /// still arrives before this node asks other nodes to relay it.
     package var receiptTimeout = Nanoseconds.milliseconds(500)
     /// The settings to send everything over TLS, without UDP, or nil for no encryption.
     package var tls: GossipTLS?

@@ -1,4 +1,5 @@
 import AMGossip
+import Glibc
 import NIOCore
 import NIOTLS
 
@@ -109,6 +110,16 @@ final class StreamConnection: ChannelInboundHandler {
     func clearDeadline() {
         timer?.cancel()
         timer = nil
+    }
+
+    /// Calls `body` with the time since the peer's system last acknowledged bytes, and the time of a round
+    /// trip, or with nil if they are unknown.
+    func readTiming(_ body: @escaping ((silence: TimeAmount, roundTrip: TimeAmount)?) -> Void) {
+        guard let socket = context?.channel as? any SocketOptionProvider else { return body(nil) }
+        socket.getTCPInfo().assumeIsolated().whenComplete { result in
+            guard case .success(let info) = result else { return body(nil) }
+            body((.milliseconds(Int64(info.tcpi_last_ack_recv)), .microseconds(Int64(info.tcpi_rtt))))
+        }
     }
 
     /// Closes the connection without an event.

@@ -9,6 +9,10 @@ enum NetworkEvent {
     case connect(SimulatedNetwork.DialKey, from: SimulatedNetwork.Source, to: Endpoint, [UInt8])
     /// A part of a stream arrives.
     case piece(connection: UInt64, toDialler: Bool, ArraySlice<UInt8>, isLast: Bool)
+    /// The sender of a stream puts the next of the remaining bytes on its thin link.
+    case transmit(connection: UInt64, toDialler: Bool, ArraySlice<UInt8>)
+    /// The time within which an accepted stream must deliver its message is over.
+    case acceptTimeout(connection: UInt64)
     /// A dialled stream ends without a message.
     case end(SimulatedNetwork.DialKey, StreamEnd)
 }
@@ -35,6 +39,7 @@ struct SimulatedNetwork {
         var dialler: DialKey
         var acceptor: ProcessID
         var awaitsReply: Bool
+        var awaitsReceipt: Bool
         /// Reads the message to the acceptor, then the response to the dialler.
         var reader: StreamReader
         /// Whether the acceptor has got its message.
@@ -46,10 +51,12 @@ struct SimulatedNetwork {
     /// The number of the last partition.
     var partition = 0
     var connections: [UInt64: Connection] = [:]
-    /// Dialled streams that expect no response and are not accepted yet.
-    var oneWay: Set<DialKey> = []
+    /// Dialled streams that expect no response and are not accepted yet, and whether each awaits a receipt.
+    var oneWay: [DialKey: Bool] = [:]
     /// Dialled streams that have no response yet and are not closed.
     var open: Set<DialKey> = []
+    /// For each machine with a thin link, the second at which its queue is empty.
+    var linkIdleAt: [Int: Double] = [:]
     private var nextConnection: UInt64 = 1
 
     func isCut(from: Int, to: Int) -> Bool { !cuts.isEmpty && cuts.contains(NetworkPath(from: from, to: to)) }

@@ -30,6 +30,8 @@ package struct NetworkFaultPlan: Sendable, Equatable {
     package var strangers = 0.0
     /// The longest time to encode or decode a full state.
     package var slowestCodec = 0.02
+    /// The link through which each machine sends, or nil if its bandwidth is unlimited.
+    package var link: ThinLink?
 
     /// No faults.
     package init() {}

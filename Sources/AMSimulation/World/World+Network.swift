@@ -21,6 +21,10 @@ extension World {
         case .connect(let key, let from, let to, let bytes): connect(key, from, to, bytes)
         case .piece(let connection, let toDialler, let bytes, let isLast):
             pieceArrives(connection, toDialler, bytes, isLast)
+        case .transmit(let connection, let toDialler, let bytes):
+            transmit(bytes, connection, toDialler: toDialler)
+        case .acceptTimeout(let connection):
+            if connections.connections[connection]?.isReceived == false { abandon(connection, "i/o timeout") }
         case .end(let key, let end):
             guard connections.open.remove(key) != nil, isRunning(key.process) else { return }
             turn(key.process.machine, [.gossip(.ended(key.id, end))])
@@ -51,7 +55,8 @@ extension World {
             machine: process.machine, endpoint: machines[process.machine].endpoint)
         for _ in 0..<copies {
             if !haveFaultsEnded, randomSource.fraction() < network.loss { continue }
-            var delay = latency()
+            guard let wait = enqueue(bytes.count, on: process.machine) else { continue }
+            var delay = wait + latency()
             if !haveFaultsEnded, randomSource.fraction() < network.reordering {
                 delay += randomSource.fraction()
             }
@@ -86,13 +91,14 @@ extension World {
         var delay = 3 * latency()
         while !haveFaultsEnded, randomSource.fraction() < network.loss, delay < timeout { delay += 0.3 }
         after(delay, .network(.connect(key, from: from, to: dial.to, bytes)))
-        if !dial.awaitsReply { connections.oneWay.insert(key) }
+        if !dial.awaitsReply { connections.oneWay[key] = dial.awaitsReceipt }
     }
 
     private mutating func connect(
         _ key: SimulatedNetwork.DialKey, _ from: SimulatedNetwork.Source, _ to: Endpoint, _ bytes: [UInt8]
     ) {
-        let expectsReply = connections.oneWay.remove(key) == nil
+        let awaitsReceipt = connections.oneWay.removeValue(forKey: key)
+        let expectsReply = awaitsReceipt == nil
         guard connections.open.contains(key), isRunning(key.process) else { return }
         guard let process = runningProcess(to) else {
             // A machine without a process refuses the connection. An unused address does not answer.
@@ -108,9 +114,16 @@ extension World {
         let connection = connections.add(
             SimulatedNetwork.Connection(
                 dialler: key, acceptor: process, awaitsReply: expectsReply,
+                awaitsReceipt: awaitsReceipt == true,
                 reader: .accepting(label: label)))
+        if network.link != nil {
+            after(10, .network(.acceptTimeout(connection: connection)))
+            // The bytes are in the socket's buffer at once.
+            if awaitsReceipt == false { after(0, .network(.end(key, .written))) }
+            return transmit(bytes[...], connection, toDialler: false)
+        }
         let last = stream(bytes, connection, toDialler: false)
-        if !expectsReply { after(last + latency(), .network(.end(key, .written))) }
+        if awaitsReceipt == false { after(last + latency(), .network(.end(key, .written))) }
     }
 
     /// Sends bytes in parts of random sizes. Returns the time until the last part arrives, in seconds.
@@ -167,6 +180,7 @@ extension World {
             guard !connection.isReceived else { return }
             connections.connections[number]?.isReceived = true
             connections.connections[number]?.reader = .dialling()
+            if connection.awaitsReceipt { after(latency(), .network(.end(connection.dialler, .written))) }
         }
         guard isRunning(toDialler ? dialler : acceptor) else { return }
         turn(machine, [.gossip(event)])
@@ -183,6 +197,7 @@ extension World {
     private mutating func write(_ reply: StreamReply) {
         guard case .accepted(let number) = reply.id, connections.connections[number] != nil else { return }
         let bytes = reply.bytes
+        if network.link != nil { return transmit(bytes[...], number, toDialler: true) }
         _ = stream(bytes, number, toDialler: true)
     }
 

@@ -117,6 +117,9 @@ extension World {
         return all.sorted()
     }
 
+    /// Whether a node runs and has received the cluster's state.
+    package func isReady(_ machine: Int) -> Bool { view(machine)?.hasClusterState ?? false }
+
     /// Returns the names of the members that a node knows. Empty if the node is down.
     package func members(_ machine: Int) -> [String] { view(machine)?.cluster?.peers.map(\.name) ?? [] }
 

@@ -74,6 +74,8 @@ struct ClusterScene {
     var lossOneIn = 0
     /// The longest delay of a packet or stream, in nanoseconds.
     var latency: Int64 = 1_000_000
+    /// How much longer user messages on streams take, in nanoseconds.
+    var streamDelay: Int64 = 0
     private var random = SeededRandom(seed: 7)
     /// The user messages on streams, with the sending node, the key and the size.
     private(set) var streamed: [(node: Int, key: String, bytes: Int)] = []
@@ -329,7 +331,8 @@ struct ClusterScene {
             if lossOneIn > 0, Int.random(in: 0..<lossOneIn, using: &random) == 0 { return }
             later(.packet(from: number, to: to, bytes), in: randomDelay())
         case .dial(let dial):
-            later(.stream(from: number, process: nodes[number].process, dial), in: randomDelay())
+            let delay = randomDelay() + (dial.awaitsReply ? 0 : streamDelay)
+            later(.stream(from: number, process: nodes[number].process, dial), in: delay)
         case .reply(let reply): replyArrives(reply.id, reply.bytes)
         case .close(let id): replyArrives(id, nil)
         default: preconditionFailure("other actions never leave the engine")

@@ -31,6 +31,80 @@ import Testing
         #expect(scene.comments(at: 1) == ["c"] && scene.nodes[1].value.view().alertCount == 1)
     }
 
+    /// The node `a`, at second 20, with 40 alerts that take four steps of a comparison.
+    private static func withManyAlerts(change: (inout EngineOptions) -> Void = { _ in }) -> ClusterScene {
+        var scene = ClusterScene(.simple(wait: 500))
+        scene.settings.contentHash = 1
+        scene.add(peers: []) {
+            $0.cluster?.sharesAlerts = true
+            $0.limits.sharing.marksPerStep = 10
+            change(&$0)
+        }
+        for number in 0..<40 { scene.post(["alertname": "A\(number)"], until: 1000, to: [0]) }
+        scene.run(to: 20)
+        return scene
+    }
+
+    /// With another configuration, the nodes first exchange greetings.
+    @Test(arguments: [1, 2] as [UInt64])
+    func `far from its peer a node is ready only after the last step`(configuration: UInt64) {
+        var scene = Self.withManyAlerts()
+        (scene.streamDelay, scene.settings.contentHash) = (1_200_000_000, configuration)
+        scene.add(peers: [0]) { $0.cluster?.sharesAlerts = true }
+        #expect(Self.awaitReady(&scene) < 60)
+        #expect(scene.nodes[1].value.view().alertCount == 40)
+    }
+
+    @Test func `a peer that is new itself does not make a node ready`() {
+        var scene = Self.withManyAlerts()
+        scene.unheard = [0]
+        for _ in 1...2 { scene.add(peers: [0, 1, 2]) { $0.cluster?.sharesAlerts = true } }
+        scene.run(to: 25)
+        #expect(scene.nodes.map(\.value.hasClusterState) == [true, false, false])
+        scene.unheard = []
+        #expect(Self.awaitReady(&scene) < 35)
+        #expect(scene.nodes[2].value.view().alertCount == 40)
+    }
+
+    @Test func `the wait for alerts ends at the settle timeout, and delays no page`() {
+        var scene = Self.running()
+        scene.unheard = [0]
+        scene.add(peers: [0]) { $0.cluster?.sharesAlerts = true }
+        scene.post(["alertname": "B"], until: 1000, to: [1])
+        scene.run(to: 50)
+        #expect(scene.sent.count == 1)
+        #expect(Self.awaitReady(&scene) == 80)
+    }
+
+    @Test func `alerts that a node rejects do not keep it from being ready`() {
+        var scene = Self.withManyAlerts()
+        scene.add(peers: [0]) {
+            $0.cluster?.sharesAlerts = true
+            $0.totalAlertLimit = 5
+        }
+        #expect(Self.awaitReady(&scene) == 20)
+        #expect(scene.nodes[1].value.view().alertCount < 40)
+    }
+
+    @Test func `with an older peer a node is ready a second after the last step`() {
+        var scene = Self.withManyAlerts { $0.cluster?.knowsOffers = false }
+        scene.add(peers: [0]) { $0.cluster?.sharesAlerts = true }
+        #expect(Self.awaitReady(&scene) == 21)
+        #expect(scene.nodes[1].value.view().alertCount == 40)
+    }
+
+    @Test func `nodes without alerts, and nodes that restart together, are ready within a second`() {
+        var scene = ClusterScene(.simple(), count: 3) { $1.cluster?.sharesAlerts = true }
+        scene.run(to: 0.9)
+        #expect(scene.nodes.allSatisfy { $0.value.hasClusterState })
+        scene.post(["alertname": "A"], until: 1000, to: [0])
+        scene.run(to: 20)
+        for node in 0..<3 { scene.kill(node) }
+        for node in 0..<3 { scene.restart(node) }
+        scene.run(to: 20.9)
+        #expect(scene.nodes.allSatisfy { $0.value.hasClusterState })
+    }
+
     @Test(arguments: [[], [0], [0, 1, 2]], [false, true])
     func `a lone node and the first of a cluster are not held up`(peers: [Int], hasAddress: Bool) {
         var scene = ClusterScene(.simple())

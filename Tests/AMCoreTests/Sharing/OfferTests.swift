@@ -157,6 +157,21 @@ import Testing
         #expect(network.sharedAlerts == before)
     }
 
+    @Test func `a node that is replaced sends no annotations that its peers have`() {
+        var network = AlertSharingTests.threeNodes()
+        for value in ["first", "second"] {
+            for node in 0..<3 { network.post(value: value, to: node, until: 9000) }
+            network.run(to: network.seconds + 15)
+        }
+        network.add("delta")
+        network.run(to: network.seconds + 2)
+        network.keepsMessages = true
+        network.stop(2)
+        let records = network.messages.flatMap { (try? PeerMessage(parsing: $0.data).records) ?? [] }
+        #expect(!network.messages.isEmpty && records.allSatisfy { $0.body == nil })
+        #expect(Set(network.values) == ["second"])
+    }
+
     @Test func `alerts of a node that was alone reach its first peer, also after a restart`() {
         var network = SharingNetwork()
         network.add("alpha")

@@ -62,6 +62,10 @@ import Testing
             message.graceChunk?.next = UInt32(random.below(3))
             message.graceChunk?.incompleteFor = .seconds(Int64(random.below(2)))
         }
+        if random.below(2) == 0 {
+            message.fetchStep = .init(number: UInt64(random.below(3)), bucket: 512 * random.below(3))
+            message.fetchStep?.isPeerFetching = random.below(2) == 0
+        }
         for _ in 0..<random.below(3) {
             let fingerprint = Fingerprint(rawValue: random.next())
             let postedAt = Int64(random.below(1 << 60))

@@ -67,6 +67,8 @@ struct SharingNetwork {
     var peerLists: [Int: [Int]] = [:]
     /// How many of 1000 streams with user messages fail.
     var brokenStreams = 0
+    /// How much longer user messages take, in milliseconds.
+    var streamDelay: Int64 = 0
     /// The time since the beginning, in nanoseconds.
     private(set) var now: Int64 = 0
     /// The number of user messages on streams.
@@ -295,7 +297,8 @@ struct SharingNetwork {
             let isCompressed = dial.bytes != dial.message.plain(.v2)
             messages.append(SentMessage(from: node, to: peer, data: part.data, isCompressed: isCompressed))
         }
-        later(peer, 1 + Int64(random.below(20)), .request(from: node, process: nodes[node].process, dial))
+        let delay = 1 + Int64(random.below(20)) + (dial.awaitsReply ? 0 : streamDelay)
+        later(peer, delay, .request(from: node, process: nodes[node].process, dial))
     }
 
     private mutating func accept(_ dial: Dial, from: Int, process: Int, _ node: Int) {

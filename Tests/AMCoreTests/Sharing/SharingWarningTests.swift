@@ -54,6 +54,20 @@ import Testing
             ] && network.warnings(0).isEmpty && network.warnings(1).isEmpty, "\(seen)")
     }
 
+    @Test(arguments: [2, 3]) func `messages that have waited show no wrong clock`(nodes: Int) {
+        var network = SharingNetwork()
+        for name in ["alpha", "bravo", "charlie"].prefix(nodes) { network.add(name) }
+        network.run(to: 30)
+        for tick in 0..<200 {
+            // First the messages wait for the disk, and then on the network.
+            network.nodes[0].commitDelay = tick < 100 ? 8_000 : 2
+            network.streamDelay = (100..<140).contains(tick) ? 8_000 : 0
+            network.post("A\(tick)", to: 0, until: 9_000)
+            network.run(to: 30 + Double(tick + 1) / 2)
+        }
+        #expect((0..<nodes).flatMap { lines(network, $0, "clock") } == [])
+    }
+
     @Test(.long) func `a sender that reaches only some nodes is reported, a load balancer is not`() {
         var network = AlertSharingTests.threeNodes(seed: 2)
         var at = 30.0

@@ -63,6 +63,86 @@ import Testing
         #expect(a.transport.counts.streamsOnKeptConnections == 0)
     }
 
+    /// Sends a message whose receipt is awaited, and returns the connection on which it has arrived.
+    private func sendAwaitingReceipt(
+        from node: TestGossipNode, to listener: SilentListener, timeout: Nanoseconds = .seconds(120)
+    ) throws -> CInt {
+        var dial = Dial(
+            id: .dialled(1), to: Endpoint(node.endpoint.address, listener.port), message: .user([1]),
+            awaitsReply: false, timeout: timeout, form: Sample.form)
+        dial.awaitsReceipt = true
+        node.transport.perform(.dial(dial))
+        var ready = pollfd(fd: listener.descriptor, events: Int16(POLLIN), revents: 0)
+        try #require(poll(&ready, 1, 60_000) == 1)
+        let connection = accept(listener.descriptor, nil, nil)
+        var bytes = dial.bytes
+        recv(connection, &bytes, dial.bytes.count, CInt(MSG_WAITALL))
+        return connection
+    }
+
+    @Test(arguments: [
+        (Peer.closes, "out written"), (.staysSilentAfterReceipt, "out written"),
+        (.sendsSomethingElse, "out failed: no receipt"), (.staysSilent, "out failed: i/o timeout"),
+    ])
+    func `a message that awaits its receipt ends with it, with the peer's close or at the timeout`(
+        peer: Peer, outcome: String
+    ) throws {
+        let (a, listener) = (try TestGossipNode(), try SilentListener())
+        let connection = try sendAwaitingReceipt(
+            from: a, to: listener, timeout: .seconds(peer == .staysSilent ? 2 : 120))
+        defer { close(connection) }
+        if peer == .closes { shutdown(connection, CInt(SHUT_RDWR)) }
+        if peer == .staysSilentAfterReceipt { send(connection, [0xA5] as [UInt8], 1, CInt(MSG_NOSIGNAL)) }
+        if peer == .sendsSomethingElse { send(connection, [13] as [UInt8], 1, CInt(MSG_NOSIGNAL)) }
+        #expect(a.next() == outcome)
+    }
+
+    @Test func `a close near the timeout does not confirm a message`() throws {
+        let (a, listener) = (try TestGossipNode(), try SilentListener())
+        let connection = try sendAwaitingReceipt(from: a, to: listener, timeout: .seconds(3))
+        let early = a.take(within: 2_000)
+        close(connection)
+        #expect((early.map(TestGossipNode.summary) ?? a.next())?.hasPrefix("out failed") == true)
+    }
+
+    @Test func `a peer that sends no receipts delays no message to another`() throws {
+        let (a, b) = (try TestGossipNode { $0.limits.dialled = 1 }, try TestGossipNode(isReplying: true))
+        let frozen = try SilentListener()
+        let connection = try sendAwaitingReceipt(from: a, to: frozen)
+        defer { close(connection) }
+        a.transport.perform(Sample.dial(2, Sample.ping(7), to: b.endpoint))
+        #expect([a.next(), a.next()] == ["out failed: too many connections", "out ack 7"])
+    }
+
+    @Test func `a message is not sent again while the peer acknowledges its bytes`() throws {
+        let (a, listener) = (try TestGossipNode { $0.receiptTimeout = .seconds(2) }, try SilentListener())
+        var bufferSize: CInt = 2_048
+        setsockopt(
+            listener.descriptor, SOL_SOCKET, SO_RCVBUF, &bufferSize, socklen_t(MemoryLayout<CInt>.size))
+        let connection = try sendAwaitingReceipt(from: a, to: listener)
+        defer { close(connection) }
+        send(connection, [0xA5] as [UInt8], 1, CInt(MSG_NOSIGNAL))
+        try #require(a.next() == "out written")
+
+        let (message, form) = (
+            StreamMessage.user(Array(repeating: 1, count: 120_000)), WireForm(isCompressing: false)
+        )
+        let endpoint = Endpoint(a.endpoint.address, listener.port)
+        a.transport.perform(Sample.dial(2, message, to: endpoint, awaitsReply: false, form: form))
+        var remaining = message.encoded(form, isDialling: true).count
+        var (buffer, second) = ([UInt8](repeating: 0, count: 1_000), pollfd())
+        (second.fd, second.events) = (listener.descriptor, Int16(POLLIN))
+        // Waiting for a second connection between the reads makes the message take three seconds.
+        while remaining > 0, poll(&second, 1, 25) == 0 {
+            let count = recv(connection, &buffer, 1_000, 0)
+            try #require(count > 0)
+            remaining -= count
+        }
+        try #require(remaining == 0)
+        send(connection, [0xA5] as [UInt8], 1, CInt(MSG_NOSIGNAL))
+        #expect(a.next() == "out written" && a.transport.counts.streamsOnKeptConnections == 1)
+    }
+
     @Test func `a message to a peer that has stopped fails`() throws {
         let a = try TestGossipNode()
         let b = try TestGossipNode(isReplying: true)
