@@ -13,7 +13,7 @@ import Testing
         defer { node.server.stop() }
         #expect(try await node.send("POST", "/-/reload").status == 200)
         let warnings = Self.warnings(of: node)
-        #expect(warnings.count == 2 && warnings.allSatisfy { $0.contains("are commented out (line 9)") })
+        #expect(warnings.count == 2 && warnings.allSatisfy { $0.contains("are commented out in line 9") })
         #expect(try await node.get("/metrics").text.contains("amserver_config_problems 0"))
     }
 

@@ -37,7 +37,7 @@ extension ConfigReview {
                 if let key = emptyList(at: path) {
                     (.warning, "its \(key) is empty")
                 } else if let line {
-                    (.warning, "its integrations are commented out (line \(line))")
+                    (.warning, "its integrations are commented out in line \(line)")
                 } else {
                     (.note, "it has no integration")
                 }
