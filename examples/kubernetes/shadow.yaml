@@ -10,6 +10,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: Alertmanager
 metadata: {name: shadow, namespace: shadow}
 spec:
+  # Add production's `externalUrl`, or the shadow sends dead links once it is promoted.
   image: registry.example.org/amserver:VERSION
   version: v0.35.0
   additionalArgs: [{name: shadow}, {name: web.cors.origin, value: none}]
