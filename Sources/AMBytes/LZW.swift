@@ -31,8 +31,9 @@ package enum LZW {
                 return output
             case .failed(let error): throw error
             case .needs(let count):
-                let more = min(limit, max(count, 2 * output.count)) - output.count
-                output.append(contentsOf: repeatElement(0, count: more))
+                var larger = [UInt8](repeating: 0, count: min(limit, max(count, 2 * output.count)))
+                larger.withUnsafeMutableBytes { room in output.withUnsafeBytes { room.copyMemory(from: $0) } }
+                output = larger
             }
         }
     }
@@ -128,7 +129,10 @@ private struct LZWEncoder {
         guard let first = bytes.first else { return }
         let mask = table.count - 1
         var code = Int(first)
-        for byte in bytes.dropFirst() {
+        var next = 1
+        while next < bytes.count {
+            let byte = bytes[next]
+            next += 1
             let key = UInt32(truncatingIfNeeded: code << 8 | Int(byte))
             var slot = Int((key >> 12 ^ key) & 0x3FFF) & mask
             while table[slot] != 0 && table[slot] >> 12 != key { slot = (slot + 1) & mask }

@@ -107,7 +107,8 @@ package struct ProtobufReader: Sendable {
     package mutating func varint() throws(ProtobufError) -> UInt64 {
         let start = at
         var value: UInt64 = 0
-        for shift: UInt64 in stride(from: 0, to: 70, by: 7) {
+        var shift: UInt64 = 0
+        while shift < 70 {
             guard at < end else { throw ProtobufError(.truncated, at: start) }
             let byte = bytes[at]
             at += 1
@@ -115,6 +116,7 @@ package struct ProtobufReader: Sendable {
             if shift == 63 && byte > 1 { break }
             value |= UInt64(byte & 0x7F) &<< shift
             if byte < 0x80 { return value }
+            shift += 7
         }
         throw ProtobufError(.numberTooLong, at: start)
     }

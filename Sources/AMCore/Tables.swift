@@ -1,3 +1,4 @@
+internal import AMBytes
 internal import AMText
 
 /// What the engine knows: its configuration, and the alerts, groups, silences and notifications under it.
@@ -5,6 +6,7 @@ internal import AMText
 /// Only the engine writes the tables. A feature, such as on-call, reads them and returns actions. It must not
 /// keep a copy, or the engine's next write would copy the table (copy-on-write).
 struct Tables: Sendable {
+    private let addressOnly: AddressOnly = AddressOnly()
     var settings: Settings
     var routes: RouteTable
     var routeSets = RouteSets()

@@ -132,7 +132,8 @@ import Testing
             responder.respond(HTTPResponse(status: 200, body: .bytes(request.body)))
         }
         let client = try RawClient(server.port)
-        let body = (0..<9_000_000).map { UInt8(0x20 + $0 % 90) }
+        let pattern = String(decoding: UInt8(0x20)..<0x7A, as: UTF8.self)
+        let body = Array(String(repeating: pattern, count: 100_000).utf8)
         let sender = Mutex(false)
         client.send("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: \(body.count)\r\n\r\n")
         sender.withLock { $0 = client.send(body) }

@@ -40,16 +40,21 @@ struct Blanking {
     }
 
     private mutating func blank(_ count: Int) {
-        for _ in 0..<count where at < raw.count {
-            if raw[at] != 0x0A { out[at] = 0x20 }
-            at += 1
-        }
+        for _ in 0..<count where at < raw.count { blank() }
+    }
+
+    private mutating func blank() {
+        if raw[at] != 0x0A { out[at] = 0x20 }
+        at += 1
     }
 
     private mutating func stepInCode(_ parentheses: Int) {
         let top = contexts.count - 1
-        if matches("//", at: at) {
-            while at < raw.count, raw[at] != 0x0A { blank(1) }
+        if raw[at] > 0x2F || raw[at] == 0x20 {
+            // Most bytes cannot begin a comment, a string or a parenthesis.
+            at += 1
+        } else if matches("//", at: at) {
+            while at < raw.count, raw[at] != 0x0A { blank() }
         } else if matches("/*", at: at) {
             blankComment()
         } else if raw[at] == 0x22 || (raw[at] == 0x23 && raw[min(at + hashes(at: at), raw.count - 1)] == 0x22)
@@ -83,7 +88,7 @@ struct Blanking {
                 depth -= 1
                 blank(2)
             } else {
-                blank(1)
+                blank()
             }
         } while depth > 0 && at < raw.count
     }
@@ -108,7 +113,7 @@ struct Blanking {
             contexts.removeLast()
             at += 1
         } else {
-            blank(1)
+            blank()
         }
     }
 }

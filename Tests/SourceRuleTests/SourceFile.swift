@@ -52,8 +52,15 @@ struct SourceFile: Sendable {
     }
 
     private static func split(_ bytes: [UInt8]) -> [String] {
-        bytes.split(separator: 0x0A, omittingEmptySubsequences: false).map {
-            String(decoding: $0, as: UTF8.self)
+        // `split` takes seconds for the sources of the package in a debug build.
+        var lines: [String] = []
+        var (start, end) = (0, 0)
+        while start <= bytes.count {
+            while end < bytes.count, bytes[end] != 0x0A { end += 1 }
+            lines.append(String(decoding: bytes[start..<end], as: UTF8.self))
+            end += 1
+            start = end
         }
+        return lines
     }
 }

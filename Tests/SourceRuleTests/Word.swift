@@ -31,9 +31,9 @@ struct Word {
     }
 
     static func isWordByte(_ byte: UInt8) -> Bool {
-        switch byte {
-        case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x5F, 0x80...0xFF: true
-        default: false
-        }
+        // Patterns of ranges are slow in a debug build.
+        let lowercase = byte | 0x20
+        let isLetter = lowercase >= 0x61 && lowercase <= 0x7A
+        return isLetter || byte >= 0x30 && byte <= 0x39 || byte == 0x5F || byte >= 0x80
     }
 }

@@ -75,15 +75,16 @@ extension Cluster {
             return
         }
         let rest = max(limits.catchUpSettleTime, GoDuration(settings.gossip.gossipInterval) * 5)
+        let afterRest = now.steady + rest
         switch state.progress {
         case .isWaiting: return
         case .hasResponses:
             // Wait a little longer, so that the peers learn that this node is back and send it the log
             // entries of their latest notifications.
-            catchUp?.endsAt = now.steady + rest
+            catchUp?.endsAt = afterRest
         case .isAlone:
             guard peers.count > 1 else { return endCatchUp() }
-            catchUp?.asksAt = now.steady + rest
+            catchUp?.asksAt = afterRest
         }
     }
 

@@ -268,5 +268,6 @@ extension GoDuration {
 /// Returns the earlier of two times. Nil means never.
 func earliest(_ a: SteadyTime?, _ b: SteadyTime?) -> SteadyTime? {
     guard let a else { return b }
-    return b.map { min(a, $0) } ?? a
+    guard let b, b < a else { return a }
+    return b
 }

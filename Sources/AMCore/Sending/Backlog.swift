@@ -36,7 +36,7 @@ struct Backlog: Sendable {
     init(_ limits: Limits) { self.limits = limits }
 
     /// When the next postponed timer may fire, or nil if there is none.
-    var wakeAt: SteadyTime? { queues.lazy.compactMap(\.dueAt).min() }
+    var wakeAt: SteadyTime? { queues.reduce(nil) { earliest($0, $1.dueAt) } }
 
     /// Whether a delivery would have to wait.
     func isFull(_ integration: IntegrationID) -> Bool {

@@ -40,7 +40,7 @@ extension Membership {
 
     /// Removes the nodes that have been gone for long, and shuffles the others.
     mutating func pruneAndShuffleMembers(_ step: inout Step) {
-        members.removeAll { member in
+        members.removeAll { [settings] member in
             member.state.isGone && member.name != settings.name
                 && step.now - member.changedAt > settings.deadNodeRetention
         }

@@ -11,6 +11,7 @@ import AMBytes
 ///
 /// Source: Das, Gupta, Motivala, "SWIM"; hashicorp/memberlist.
 package struct Membership: Sendable {
+    private let addressOnly: AddressOnly = AddressOnly()
     package let settings: GossipSettings
     package internal(set) var counts = GossipCounts()
 

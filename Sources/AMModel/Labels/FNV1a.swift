@@ -16,7 +16,11 @@ package struct FNV1a: Sendable {
     @inlinable
     package mutating func feed(_ bytes: UnsafeRawBufferPointer) {
         var hash = value
-        for byte in bytes { hash = (hash ^ UInt64(byte)) &* 1_099_511_628_211 }
+        var next = 0
+        while next < bytes.count {
+            hash = (hash ^ UInt64(bytes[next])) &* 1_099_511_628_211
+            next &+= 1
+        }
         value = hash
     }
 

@@ -7,12 +7,11 @@ extension GoFormatPrinter {
         guard let width = flags.width else { return }
         let missing = width - out[start...].withUnsafeBufferPointer { GoUTF8.count($0) }
         guard missing > 0, hasCapacity(for: missing) else { return }
-        if flags.minus {
-            out.append(contentsOf: repeatElement(UInt8(ascii: " "), count: missing))
-        } else {
-            let filler = UInt8(ascii: flags.zero ? "0" : " ")
-            out.insert(contentsOf: repeatElement(filler, count: missing), at: start)
-        }
+        // A debug build would insert the padding byte by byte, and a width may be a million.
+        let behind: [UInt8] = flags.minus ? [] : Array(out[start...])
+        out.removeLast(behind.count)
+        out += [UInt8](repeating: UInt8(ascii: flags.zero && !flags.minus ? "0" : " "), count: missing)
+        out += behind
     }
 
     /// Like `pad`, but never with zeros.

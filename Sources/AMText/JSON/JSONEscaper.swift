@@ -7,16 +7,24 @@ package enum JSONEscaper {
         var written = 0
         var next = 0
         while true {
-            next += plainCount(UnsafeRawBufferPointer(rebasing: text[next...]))
-            guard next < text.count else { return write(UnsafeRawBufferPointer(rebasing: text[written...])) }
+            next += plainCount(part(of: text, from: next, to: text.count))
+            guard next < text.count else { return write(part(of: text, from: written, to: text.count)) }
             let (length, replacement) = specialCharacter(in: text, offset: next)
             if var replacement {
-                write(UnsafeRawBufferPointer(rebasing: text[written..<next]))
+                if written < next { write(part(of: text, from: written, to: next)) }
                 replacement.withUTF8 { write(UnsafeRawBufferPointer($0)) }
                 written = next + length
             }
             next += length
         }
+    }
+
+    /// Like a rebased slice, which is slow in a debug build.
+    @inlinable @inline(always)
+    static func part(of text: UnsafeRawBufferPointer, from start: Int, to end: Int) -> UnsafeRawBufferPointer
+    {
+        assert(start <= end && end <= text.count, "a part lies within its text")
+        return UnsafeRawBufferPointer(start: text.baseAddress?.advanced(by: start), count: end &- start)
     }
 
     /// How many bytes at the start of a string are ASCII and need no escape. It looks at 16 bytes at a time.

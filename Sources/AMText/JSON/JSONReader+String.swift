@@ -80,21 +80,22 @@ extension JSONReader {
         let content = UnsafeBufferPointer(rebasing: bytes[slice.range])
         if slice.isPlain { return out.append(contentsOf: content) }
         var i = 0
+        var written = 0
         while i < content.count {
-            let byte = content[i]
-            if byte == UInt8(ascii: "\\") {
+            let isEscape = content[i] == UInt8(ascii: "\\")
+            let length = isEscape ? 0 : GoUTF8.sequenceLength(content, at: i)
+            i += length
+            guard length == 0 else { continue }
+            if written < i { out.append(contentsOf: content.extracting(written..<i)) }
+            if isEscape {
                 i = Self.appendEscape(content, at: i, to: &out)
-                continue
-            }
-            let length = GoUTF8.sequenceLength(content, at: i)
-            if length == 0 {
+            } else {
                 out.append(contentsOf: [0xEF, 0xBF, 0xBD])
                 i += 1
-            } else {
-                out.append(contentsOf: content[i..<i + length])
-                i += length
             }
+            written = i
         }
+        out.append(contentsOf: content.extracting(written..<i))
     }
 
     /// Appends the character of the escape at `at`, which was checked before.

@@ -274,16 +274,23 @@ struct ClusterScene {
 
     mutating func turn(_ number: Int, _ inputs: [Input]) {
         guard nodes[number].isUp else { return }
-        let turn = nodes[number].value.turn(inputs, at: moment(number))
-        // The check visits all tables, so it is only done while they are small.
-        if nodes[number].value.tableSizes.alerts < 20 {
-            nodes[number].faults += nodes[number].value.brokenInvariants()
-        }
+        let moment = moment(number)
+        let (turn, faults) = Self.checkedTurn(of: &nodes[number].value, inputs, at: moment)
+        nodes[number].faults += faults
         nodes[number].wakeAt = turn.wakeAt
         if let result = turn.shadowResult { nodes[number].shadowResult = result }
         nodes[number].events += turn.events.flatMap(\.events)
         for change in turn.changes { nodes[number].disk.apply(change) }
         for effect in turn.effects { perform(effect, number) }
+    }
+
+    /// Each separate read of a node's engine would copy it in a debug build.
+    private static func checkedTurn(of engine: inout Alertmanager, _ inputs: [Input], at moment: Now)
+        -> (Turn, faults: [String])
+    {
+        let turn = engine.turn(inputs, at: moment)
+        // The check visits all tables, so it is only done while they are small.
+        return (turn, engine.tableSizes.alerts < 20 ? engine.brokenInvariants() : [])
     }
 
     private mutating func deliver(_ number: Int, _ input: Input, in span: Int64 = 200_000) {
