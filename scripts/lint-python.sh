@@ -10,12 +10,14 @@ use_python_packages "$PWD/.build-lint" scripts/requirements.txt
 listed=$(ruff check --config ruff.toml --quiet --show-files)
 status=0
 ruff check --config ruff.toml --quiet || status=1
+typed=()
 while read -r file; do
     case ${file#"$(pwd -P)"/} in
     Tests/*) ;;
-    *.py) mypy --strict --follow-imports=silent --cache-dir=.build-lint/mypy "$file" || status=1 ;;
+    *.py) typed+=("$file") ;;
     esac
 done <<<"$listed"
+mypy --strict --follow-imports=silent --cache-dir=.build-lint/mypy "${typed[@]}" || status=1
 
 packaging=(--isolated --no-cache --quiet --line-length=110 packaging/release Tests/Release)
 ruff check "${packaging[@]}" || status=1
