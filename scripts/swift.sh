@@ -55,6 +55,9 @@ debug)
         options+=(-Xswiftc -wmo -Xswiftc -disable-batch-mode -Xswiftc -num-threads -Xswiftc 1)
         # Otherwise a second process expands the same macros and checks the same declarations, to write the module.
         options+=(-Xswiftc -no-emit-module-separately-wmo)
+        # Otherwise code that several source files use is generated for each of them.
+        options+=(-Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission)
+        options+=(-Xswiftc -Xfrontend -Xswiftc -disable-generic-metadata-prespecialization)
     fi
     ;;
 release)
