@@ -9,6 +9,13 @@ command=$2
 shift 2
 scripts/check-swift.sh
 
+selection=${ONLY:-}${FILTER:-}
+# SwiftPM evaluates all manifests and plans the build again after any change of the environment.
+unset ONLY FILTER ARGS SEED HOURS COUNT MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS
+[ "$command" = test ] || unset AM_LONG_TESTS
+# A subset of the targets may not use SwiftNIO, which stays a dependency: see Package.swift.
+[ -z "${AM_TESTS:-}" ] || exec 2> >(grep --line-buffered -v "dependency '.*' is not used by any target" >&2)
+
 # Debug information slows a build down. AM_DEBUG_INFO=1 keeps it, for a debugger.
 # Later versions of Swift have another build system by default, whose folders the scripts do not know.
 options=(-Xswiftc -use-ld=lld --build-system native)
@@ -20,7 +27,15 @@ precompile_headers() {
     [[ ! $given =~ --sanitize|-Xcc|-Xcxx ]] || return 0
     local header
     header=$(scripts/precompile-headers.sh "$@")
-    [ -z "$header" ] || options+=(-Xcxx -include-pch -Xcxx "$header")
+    [ -z "$header" ] || options+=(-Xcxx -include-pch -Xcxx "$header" ${3:+-Xcxx -U__PRAGMA_REDEFINE_EXTNAME})
+}
+
+# Checks out the packages before the debug build does, so that the precompiled headers are those of their version.
+check_out_packages() {
+    local stamp=.build-debug/checked-out
+    [ ! -e $stamp ] || [ Package.resolved -nt $stamp ] || return 0
+    swift package --scratch-path .build-debug resolve >&2
+    touch $stamp
 }
 
 # The compiler's checks of its own intermediate code take a fifth of a debug build's time. The release build keeps them.
@@ -31,7 +46,7 @@ unverified=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none -Xswiftc -Xfrontend -X
 # incremental from the start, because an edit is likely to follow. AM_WHOLE_MODULES=1 or 0 sets the mode.
 compiles_whole_modules() {
     local stamp=.build-debug/whole-modules mode=${AM_WHOLE_MODULES:-}
-    [ -n "$mode${ONLY:-}${FILTER:-}" ] || [ -e .build-debug/debug ] || mode=1
+    [ -n "$mode$selection" ] || [ -e .build-debug/debug ] || mode=1
     if [ "$mode" = 1 ]; then
         mkdir -p .build-debug && touch $stamp
     elif [ -e $stamp ] && [ -n "$mode$(find Sources Tests -name '*.swift' -newer $stamp -print -quit)" ]; then
@@ -48,7 +63,6 @@ debug)
     # SwiftPM builds no test program without an index of the tests, but it never reads that of the libraries.
     options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)
     options+=(-Xcxx -index-store-path -Xcxx '')
-    precompile_headers .build-debug -O0
     options+=("${unverified[@]}")
     # Without -num-threads, the compiler would write one object file where SwiftPM expects one for each source file.
     if compiles_whole_modules; then
@@ -59,6 +73,8 @@ debug)
         options+=(-Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission)
         options+=(-Xswiftc -Xfrontend -Xswiftc -disable-generic-metadata-prespecialization)
     fi
+    check_out_packages
+    precompile_headers .build-debug -O0 "$PWD/.build-debug/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL/include"
     ;;
 release)
     # The programs do not contain the path of the checkout, and the linker can drop unused functions of C code.
@@ -84,9 +100,4 @@ optimized)
     ;;
 esac
 
-# SwiftPM evaluates all manifests and plans the build again after any change of the environment.
-unset ONLY FILTER ARGS SEED HOURS COUNT MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS
-[ "$command" = test ] || unset AM_LONG_TESTS
-# A subset of the targets may not use SwiftNIO, which stays a dependency: see Package.swift.
-[ -z "${AM_TESTS:-}" ] || exec 2> >(grep --line-buffered -v "dependency '.*' is not used by any target" >&2)
 exec swift "$command" "${options[@]}" "$@"

@@ -1,4 +1,4 @@
-"""When the debug build compiles whole modules, and when its warnings are errors."""
+"""When the debug build compiles whole modules, when its warnings are errors, and what it links."""
 
 import json
 import os
@@ -76,3 +76,20 @@ def test_warnings_are_errors_only_on_request(tmp_path, value):
 
 def test_ci_requests_it():
     assert "export CI=true AM_WARNINGS_AS_ERRORS=1" in (ROOT / ".ci/run").read_text()
+
+
+def symbols(*arguments):
+    """The names that nm lists, without their versions."""
+    command = ["nm", "--format=just-symbols", *arguments]
+    output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    return {name.split("@")[0] for name in output.split()}
+
+
+@pytest.mark.debug_build
+def test_precompiled_headers_keep_boringssl_apart_from_openssl():
+    objects = sorted((ROOT / ".build-debug/debug/CNIOBoringSSL.build").rglob("*.cc.o"))
+    assert objects, "`make test` builds BoringSSL"
+    directory = subprocess.check_output(["pkg-config", "--variable=libdir", "openssl"], text=True).strip()
+    openssl = symbols("--dynamic", "--defined-only", f"{directory}/libcrypto.so", f"{directory}/libssl.so")
+    assert "MD5" in openssl
+    assert symbols("--extern-only", *objects) & openssl == set()
