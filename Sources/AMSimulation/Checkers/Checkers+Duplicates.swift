@@ -139,14 +139,35 @@ extension Checkers {
     ///
     /// If the receiver's last notification was a different one from another node, this entry overwrites the
     /// entry of that notification. The nodes then forget that it was sent, so each may send it once more.
-    mutating func logged(_ notification: Notification, by machine: Int) {
+    mutating func logged(_ notification: Notification, by machine: Int, at second: Double) {
         let target = GroupReceiver(
             receiver: notification.receiver, integration: notification.integration.index,
             groupKey: notification.groupKey)
-        guard let known = received[target], known.byMachine[machine]?.isSame(as: known.last) != true else {
-            return
+        guard let known = received[target] else { return }
+        if known.byMachine[machine]?.isSame(as: known.last) != true
+            || isOvertakenByEnd(notification, by: machine, at: second, known)
+        {
+            received[target]?.excused = Set(machines.indices)
         }
-        received[target]?.excused = Set(machines.indices)
+        for alert in notification.alerts where alert.isResolved {
+            received[target]?.resolutionLoggedAt[alert.fingerprint] = second
+        }
+    }
+
+    /// Whether a page has succeeded after its flush was over, and an incident of one of its alerts has ended
+    /// since that flush began. The node cannot know which message the receiver got last, so it pages again.
+    private func isOvertakenByEnd(
+        _ notification: Notification, by machine: Int, at second: Double, _ known: ReceivedMessages
+    ) -> Bool {
+        let (record, minFlushDuration) = (machines[machine], 10.0)
+        guard notification.integration.minAttemptTime > .zero,
+            let flushSecond = record.turnSeconds[notification.flushedAt],
+            second - flushSecond > minFlushDuration
+        else { return false }
+        return notification.alerts.contains { alert in
+            let ends = [known.resolutionLoggedAt[alert.fingerprint], record.firedAgainAt[alert.fingerprint]]
+            return !alert.isResolved && ends.contains { $0 ?? 0 > flushSecond }
+        }
     }
 
     private mutating func markUnsure(_ summary: MessageSummary, at target: GroupReceiver) {

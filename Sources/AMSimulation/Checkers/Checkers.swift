@@ -51,6 +51,8 @@ package struct Checkers: Sendable {
         /// The id and process of the last notification from each machine, to detect an older one that arrives
         /// after it.
         var latest: [Int: (life: Int, id: DeliveryID)] = [:]
+        /// The second of the run at which a node last logged the resolution of each alert.
+        var resolutionLoggedAt: [Fingerprint: Double] = [:]
         /// The machines that may send one duplicate, because a fault has happened since the last
         /// notification.
         var excused: Set<Int> = []

@@ -77,7 +77,8 @@ extension World {
     /// A node learns the outcome of a notification.
     mutating func ended(_ notification: Notification, _ outcome: DeliveryOutcome, _ process: ProcessID) {
         turn(process.machine, [.delivered(outcome)])
-        if case .delivered = outcome.result, !isStrict { checkers.logged(notification, by: process.machine) }
+        guard case .delivered = outcome.result, !isStrict else { return }
+        checkers.logged(notification, by: process.machine, at: second)
     }
 
     private mutating func fail(
