@@ -101,7 +101,15 @@ extension Alertmanager {
     /// Restores an alert.
     /// Call it in ascending order of slots.
     mutating func restore(_ row: AlertRow, slot: AlertSlot) {
-        var times = row.times.upgraded(after: tables.gapTracker.latest)
+        let gap = tables.gapTracker.latest
+        var times = row.times.upgraded(after: gap)
+        // Each commit of alerts records its time, so an update that is much later was dated by a wrong clock,
+        // such as a peer's. The alert would seem to be resolved by its sender, or posted after the gap.
+        // Scene: `an update that is dated after the stop does not resolve its alert`
+        let isStopKnown = !gap.begin.isZero && gap.begin < gap.end
+        if isStopKnown, times.updatedAt > gap.begin + options.limits.maxAliveRecordAge {
+            times.updatedAt = gap.begin
+        }
         let fingerprint = row.body.fingerprint
         // `isTimeout` normally means that the server chose `endsAt`. Such an alert gets no resolve grace. Set
         // the flag in two more cases, so that these alerts get none either:
@@ -110,7 +118,7 @@ extension Alertmanager {
         //   AMServer stored them without the flag.
         // Scene: `a start with a grace revives no alert that was reported as resolved`
         if tables.gapTracker.hasResolveGrace(times),
-            row.groups.isEmpty && times.isResolved(at: tables.gapTracker.latest.begin)
+            row.groups.isEmpty && times.isResolved(at: gap.begin)
                 || tables.notificationLog.origin(of: fingerprint) != nil
         {
             times.isTimeout = true

@@ -13,12 +13,25 @@ import Testing
 
     @Test func `an alert that was posted as resolved to a peer during the gap is not unconfirmed`() {
         var scene = posted()
-        scene.advance(to: 60)
+        scene.stop(during: 60...300)
+        // The node stores the peer's copy when it is back.
         let (start, end) = (scene.wall(0), scene.wall(100))
         scene.disk.alerts[0]?.times = AlertTimes(
             startsAt: start, endsAt: end, updatedAt: end, isTimeout: false)
-        scene.stop(during: 60...300)
+        scene.stop(during: 300...300.5)
         #expect(scene.lifeOfFirst(at: 301) == .resolved)
+    }
+
+    /// The alert expires at 240, and the node is back at 300.
+    @Test(arguments: [200.0, 250, 900])
+    func `an update that is dated after the stop does not resolve its alert`(updatedAt: Double) {
+        var scene = posted()
+        scene.advance(to: 60)
+        let dated = scene.wall(updatedAt)
+        scene.disk.alerts[0]?.times.updatedAt = dated
+        scene.stop(during: 60...300)
+        #expect(scene.lifeOfFirst(at: 301) == .unconfirmed)
+        #expect(scene.pages(until: 430, after: 300) == [])
     }
 
     @Test func `a long second stop does not use up the wait for the sender`() {

@@ -22,10 +22,11 @@ import Testing
 
     @Test func `a shared post from during the gap counts more than a resolved notification`() {
         var scene = EngineScene(.onCall(), firing: "A")
-        scene.advance(to: 60)
+        scene.stop(during: 60...500)
+        // The node stores the peer's copy when it is back.
         let postedAt = scene.wall(199)
         scene.disk.alerts[0]?.times.updatedAt = postedAt
-        scene.stop(during: 60...500)
+        scene.stop(during: 500...500.5)
         scene.turn([.log(scene.entry(at: 200, resolved: "A"))])
         #expect(scene.lifeOfFirst(at: 520) == .firing)
     }
