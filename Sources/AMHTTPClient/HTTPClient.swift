@@ -53,8 +53,9 @@ package final class HTTPClient: Sendable {
     /// Creates a client for a library, and waits until its thread runs. Where the initializer would exit the
     /// process, this throws.
     package static func start(environment: [String: String]) throws(ResourceFailure) -> HTTPClient {
-        // If no file descriptor is free, fail before libcurl is loaded, because loading is tried only once.
-        _ = try TransferQueue()
+        // Loading is tried only once, so a host that is briefly out of file descriptors must fail before it.
+        let code: Int32 = am_curl_map()
+        if code != 0 { throw ResourceFailure("cannot load libcurl", code) }
         _ = libraryFailure
         let started: Promise<ResourceFailure?> = Promise()
         let client: HTTPClient = try HTTPClient(

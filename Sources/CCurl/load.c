@@ -7,6 +7,7 @@
 
 #include <curl/curl.h>
 #include <dlfcn.h>
+#include <errno.h>
 #include <pthread.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -47,6 +48,16 @@ static void fail(void) {
     snprintf(failure, sizeof failure, "libcurl cannot be loaded (%s): install the package libcurl4 or libcurl", dlerror());
 }
 
+static void *open_library(void) { return dlopen("libcurl.so.4", RTLD_LAZY | RTLD_LOCAL); }
+
+int am_curl_map(void) {
+    if (open_library()) return 0;
+    /* dlopen does not set errno, but its message ends with the error's text. */
+    const char *cause = dlerror();
+    if (strstr(cause, strerror(ENFILE))) return ENFILE;
+    return strstr(cause, strerror(EMFILE)) ? EMFILE : 0;
+}
+
 static void load(void) {
     static const struct {
         void *place;
@@ -69,7 +80,7 @@ static void load(void) {
         {&the.slist_free_all, "curl_slist_free_all"},
         {&the.option_by_id, "curl_easy_option_by_id"},
     };
-    void *library = dlopen("libcurl.so.4", RTLD_LAZY | RTLD_LOCAL);
+    void *library = open_library();
     curl_version_info_data *(*version_info)(CURLversion) = library ? dlsym(library, "curl_version_info") : NULL;
     if (!version_info) {
         fail();

@@ -88,26 +88,44 @@ func cancelThisTask() { withUnsafeCurrentTask { $0?.cancel() } }
 
     @Test func `a client without file descriptors throws, and works once there are some`() async {
         await #expect(processExitsWith: .exitCode(42)) {
-            let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
-            var limit = rlimit()
-            getrlimit(resource, &limit)
-            let firstFree = dup(2)
-            close(firstFree)
             var rejected = 0
             var client: AlertmanagerClient?
-            var options = ClientOptions()
-            options.bearerToken = "\n"
-            // Allow one more descriptor each time, so that each step of the startup fails once.
+            // Allow one more descriptor each time, so that each step of the startup fails. Begin after the
+            // standard streams, because the runtime's threads still open and close the next ones.
             while client == nil, rejected < 20 {
-                var lower = rlimit(rlim_cur: rlim_t(firstFree) + rlim_t(rejected), rlim_max: limit.rlim_max)
-                setrlimit(resource, &lower)
-                client = try? AlertmanagerClient("127.0.0.1:9", options: options)
-                setrlimit(resource, &limit)
+                client = clientWithBadToken(descriptorsBelow: 3 + rejected)
                 if client == nil { rejected += 1 }
             }
-            // Only a running loop, with libcurl loaded, rejects the token.
-            let error = await failure { try await client?.post([]) }
-            _exit(rejected >= 2 && error?.message.contains("Authorization") == true ? 42 : 3)
+            _exit(await rejectsToken(client) && rejected >= 2 ? 42 : 3)
         }
     }
+
+    @Test func `a thread that takes the last file descriptor does not break later clients`() async {
+        await #expect(processExitsWith: .exitCode(42)) {
+            var thread = pthread_t()
+            pthread_create(&thread, nil, { _ in while true { close(dup(2)) } }, nil)
+            for count in 3..<12 {
+                for _ in 0..<200 { _ = clientWithBadToken(descriptorsBelow: count) }
+            }
+            _exit(await rejectsToken(clientWithBadToken(descriptorsBelow: 256)) ? 42 : 3)
+        }
+    }
+}
+
+/// Creates a client under a limit on open files, and restores the limit.
+private func clientWithBadToken(descriptorsBelow count: Int) -> AlertmanagerClient? {
+    let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
+    var limit = rlimit()
+    getrlimit(resource, &limit)
+    var lower = rlimit(rlim_cur: rlim_t(count), rlim_max: limit.rlim_max)
+    setrlimit(resource, &lower)
+    defer { setrlimit(resource, &limit) }
+    var options = ClientOptions()
+    options.bearerToken = "\n"
+    return try? AlertmanagerClient("127.0.0.1:9", options: options)
+}
+
+/// Only a running loop, with libcurl loaded, rejects the token.
+private func rejectsToken(_ client: AlertmanagerClient?) async -> Bool {
+    await failure { try await client?.post([]) }?.message.contains("Authorization") == true
 }
