@@ -139,13 +139,15 @@ extension Checkers {
     ///
     /// If the receiver's last notification was a different one from another node, this entry overwrites the
     /// entry of that notification. The nodes then forget that it was sent, so each may send it once more.
-    mutating func logged(_ notification: Notification, by machine: Int, at second: Double) {
+    mutating func logged(
+        _ notification: Notification, by machine: Int, at second: Double, outlastedFlush: Bool
+    ) {
         let target = GroupReceiver(
             receiver: notification.receiver, integration: notification.integration.index,
             groupKey: notification.groupKey)
         guard let known = received[target] else { return }
         if known.byMachine[machine]?.isSame(as: known.last) != true
-            || isOvertakenByEnd(notification, by: machine, at: second, known)
+            || outlastedFlush && isOvertakenByEnd(notification, by: machine, known)
         {
             received[target]?.excused = Set(machines.indices)
         }
@@ -154,16 +156,13 @@ extension Checkers {
         }
     }
 
-    /// Whether a page has succeeded after its flush was over, and an incident of one of its alerts has ended
-    /// since that flush began. The node cannot know which message the receiver got last, so it pages again.
-    private func isOvertakenByEnd(
-        _ notification: Notification, by machine: Int, at second: Double, _ known: ReceivedMessages
-    ) -> Bool {
-        let (record, minFlushDuration) = (machines[machine], 10.0)
-        guard notification.integration.minAttemptTime > .zero,
-            let flushSecond = record.turnSeconds[notification.flushedAt],
-            second - flushSecond > minFlushDuration
-        else { return false }
+    /// Whether an incident of one of a page's alerts has ended since its flush began. If the page succeeds after
+    /// that flush is over, the node cannot know which message the receiver got last, so it pages again.
+    private func isOvertakenByEnd(_ notification: Notification, by machine: Int, _ known: ReceivedMessages)
+        -> Bool
+    {
+        let record = machines[machine]
+        guard let flushSecond = record.turnSeconds[notification.flushedAt] else { return false }
         return notification.alerts.contains { alert in
             let ends = [known.resolutionLoggedAt[alert.fingerprint], record.firedAgainAt[alert.fingerprint]]
             return !alert.isResolved && ends.contains { $0 ?? 0 > flushSecond }

@@ -78,7 +78,16 @@ extension World {
     mutating func ended(_ notification: Notification, _ outcome: DeliveryOutcome, _ process: ProcessID) {
         turn(process.machine, [.delivered(outcome)])
         guard case .delivered = outcome.result, !isStrict else { return }
-        checkers.logged(notification, by: process.machine, at: second)
+        checkers.logged(
+            notification, by: process.machine, at: second,
+            outlastedFlush: isFlushOver(of: notification, on: process.machine))
+    }
+
+    /// Whether an attempt has outlasted the deadline of its flush, as only a `minAttemptTime` lets it. That time
+    /// and the flush's timeout both count from the end of the node's wait for its position.
+    private func isFlushOver(of notification: Notification, on machine: Int) -> Bool {
+        let extraTime = notification.integration.minAttemptTime.inSeconds - flushTimeout
+        return extraTime > 0 && (notification.deadline - now(machine).steady).inSeconds < extraTime
     }
 
     private mutating func fail(
@@ -173,9 +182,11 @@ extension World {
 
     /// The longest time from the timer of a flush to its last attempt, in seconds.
     var maxFlushDuration: Double {
-        let interval = workload.settings[0].route.groupInterval.inSeconds
-        return max(interval, 10) + Double(clusterNodes.count - 1) * plan.cluster.peerTimeout
+        flushTimeout + Double(clusterNodes.count - 1) * plan.cluster.peerTimeout
     }
+
+    /// The time that a flush has for its attempts, in seconds.
+    private var flushTimeout: Double { max(workload.settings[0].route.groupInterval.inSeconds, 10) }
 
     func silences(_ view: AlertmanagerView) -> [Silence] {
         var all: [Silence] = []
