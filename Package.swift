@@ -77,10 +77,13 @@ let valueModules: [Target] = [
     module("AMStore", ["AMCore", "AMSystem", "AMText", "AMBytes", "CFileStatus", "CSQLite"]),
     module("AMNotify", ["AMConfig", "AMModel", "AMTemplate", "AMText", "AMBytes"]),
     module("AMWeb", ["AMCore", "AMGossip", "AMText", "AMBytes", "CWebUI"]),
-    module("AMSimulation", ["AMCore", "AMGossip", "AMText", "AMBytes"]),
-    .executableTarget(
-        name: "amsim", dependencies: ["AMSimulation", "AMText"], swiftSettings: strict),
 
+    .target(
+        name: "AMSimulation", dependencies: ["AMCore", "AMGossip", "AMText", "AMBytes"],
+        path: "Tests/AMSimulation", swiftSettings: strict),
+    .executableTarget(
+        name: "amsim", dependencies: ["AMSimulation", "AMText"], path: "Tests/amsim",
+        swiftSettings: strict),
     .target(name: "CCapabilities", path: "Tests/CCapabilities", cSettings: strictC),
     .target(
         name: "AMTesting", dependencies: ["AMSystem", "AMText", "CCapabilities"], path: "Tests/Support",

@@ -1,1 +1,0 @@
-../Precondition.swift

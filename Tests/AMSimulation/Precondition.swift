@@ -1,0 +1,1 @@
+../../Sources/Precondition.swift
