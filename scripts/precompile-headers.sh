@@ -8,8 +8,8 @@ set -eu -o pipefail
 cd "$(dirname "$0")/.."
 
 # Only the same clang with the same options can read the result. Another SwiftPM may pass others.
+scripts/check-swift.sh --is-tested && [ -z "${CC:-}${CXX:-}" ] || exit 0
 toolchain=$(swiftc -print-target-info)
-[[ $toolchain == *"Swift version 6.3"* && -z ${CC:-}${CXX:-} ]] || exit 0
 clang=$(sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1/bin/clang|p' <<<"$toolchain")
 [ -x "$clang" ] || exit 0
 options=("$2" -std=c++17 -fPIC -fblocks -x c++-header)

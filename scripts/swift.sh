@@ -38,6 +38,12 @@ check_out_packages() {
     touch $stamp
 }
 
+# Adds internal options of the compiler, but only for the tested version of Swift. Another version may lack one of
+# them, and an unknown option fails the build.
+add_internal_options() {
+    if scripts/check-swift.sh --is-tested; then options+=("$@"); fi
+}
+
 # The compiler's checks of its own intermediate code take a fifth of a debug build's time. The release build keeps them.
 unverified=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify)
 
@@ -63,15 +69,15 @@ debug)
     # SwiftPM builds no test program without an index of the tests, but it never reads that of the libraries.
     options+=(-Xswiftc -index-ignore-system-modules -Xswiftc -index-ignore-clang-modules)
     options+=(-Xcxx -index-store-path -Xcxx '')
-    options+=("${unverified[@]}")
+    add_internal_options "${unverified[@]}"
     # Without -num-threads, the compiler would write one object file where SwiftPM expects one for each source file.
     if compiles_whole_modules; then
         options+=(-Xswiftc -wmo -Xswiftc -disable-batch-mode -Xswiftc -num-threads -Xswiftc 1)
         # Otherwise a second process expands the same macros and checks the same declarations, to write the module.
-        options+=(-Xswiftc -no-emit-module-separately-wmo)
+        add_internal_options -Xswiftc -no-emit-module-separately-wmo
         # Otherwise code that several source files use is generated for each of them.
-        options+=(-Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission)
-        options+=(-Xswiftc -Xfrontend -Xswiftc -disable-generic-metadata-prespecialization)
+        add_internal_options -Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission \
+            -Xswiftc -Xfrontend -Xswiftc -disable-generic-metadata-prespecialization
     fi
     check_out_packages
     precompile_headers .build-debug -O0 "$PWD/.build-debug/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL/include"
@@ -92,7 +98,8 @@ release)
     ;;
 optimized)
     # For tests that mostly compute. They cannot use the release build, because Swift Testing has no static library.
-    options+=(-c release --scratch-path .build-optimized -Xswiftc -enable-testing "${unverified[@]}")
+    options+=(-c release --scratch-path .build-optimized -Xswiftc -enable-testing)
+    add_internal_options "${unverified[@]}"
     ;;
 *)
     echo "swift.sh: the kind of build is debug, release or optimized, not $kind" >&2

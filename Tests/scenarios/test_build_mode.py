@@ -1,4 +1,5 @@
-"""When the debug build compiles whole modules, when its warnings are errors, and what it links."""
+"""When the debug build compiles whole modules, when it gets internal options, when its warnings are errors,
+and what it links."""
 
 import json
 import os
@@ -17,10 +18,15 @@ def clone(tmp_path):
     """A clone whose `swift` only prints its arguments, and leaves the directory of a build."""
     for name in ("scripts", "Sources", "Tests"):
         (tmp_path / name).mkdir()
-    shutil.copy(ROOT / "scripts/swift.sh", tmp_path / "scripts")
+    for name in ("swift.sh", "check-swift.sh", "precompile-headers.sh"):
+        shutil.copy(ROOT / "scripts" / name, tmp_path / "scripts")
+    (tmp_path / ".swift-version").write_text("6.3.1\n")
+    (tmp_path / "bin").mkdir()
+    target = f'"runtimeResourcePath": "{tmp_path}/lib/swift"'
     for name, text in (
-        ("scripts/check-swift.sh", ""),
-        ("scripts/precompile-headers.sh", ""),
+        ("scripts/link-options.sh", "echo -O2"),
+        ("bin/clang", ""),
+        ("swiftc", f"echo Swift version ${{SWIFT:-6.3.1}} && echo '{target}'"),
         ("swift", 'mkdir -p .build-debug/debug && echo "$@"'),
     ):
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
@@ -28,19 +34,24 @@ def clone(tmp_path):
     return tmp_path
 
 
+def options(clone, kind, variables):
+    """The arguments that `swift` gets for a kind of build."""
+    environment = {"PATH": f"{clone}:{os.environ['PATH']}"} | variables
+    command = [clone / "scripts/swift.sh", kind, "build"]
+    return subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout.split()
+
+
 def mode_after(clone, step):
     """A step is the name of a file to edit, a variable to set, or empty."""
-    environment = {"PATH": f"{clone}:{os.environ['PATH']}"}
+    variables = {}
     if "=" in step:
-        environment.update([step.split("=")])
+        variables.update([step.split("=")])
     elif step:
         (clone / step).touch()
         # Two writes in quick succession may get the same time.
         for stamp in clone.glob(".build-debug/whole-modules"):
             os.utime(stamp, (0, 0))
-    command = [clone / "scripts/swift.sh", "debug", "build"]
-    output = subprocess.run(command, env=environment, capture_output=True, text=True, check=True).stdout
-    return "whole" if "-wmo" in output.split() else "incremental"
+    return "whole" if "-wmo" in options(clone, "debug", variables) else "incremental"
 
 
 @pytest.mark.parametrize(
@@ -60,6 +71,28 @@ def mode_after(clone, step):
 )
 def test_a_first_build_compiles_whole_modules_until_a_source_changes(clone, steps, modes):
     assert [mode_after(clone, step) for step in steps] == modes.split()
+
+
+@pytest.mark.parametrize(
+    "version, is_tested",
+    [("6.3", True), ("6.3.1", True), ("6.3.9", True), ("6.4", False), ("6.30", False), ("7.0-dev", False)],
+)
+@pytest.mark.parametrize(
+    "kind, whole_modules, expected",
+    [
+        ("debug", "1", {"-Xfrontend", "-no-emit-module-separately-wmo", "-include-pch"}),
+        ("debug", "0", {"-Xfrontend", "-include-pch"}),
+        ("optimized", "", {"-Xfrontend"}),
+        ("release", "", {"-include-pch"}),
+    ],
+)
+def test_only_the_tested_swift_gets_internal_options(
+    clone, version, is_tested, kind, whole_modules, expected
+):
+    given = options(clone, kind, {"SWIFT": version, "AM_WHOLE_MODULES": whole_modules})
+    internal = {"-Xfrontend", "-no-emit-module-separately-wmo", "-include-pch"}
+    assert internal.intersection(given) == (expected if is_tested else set())
+    assert ("-wmo" in given) == (whole_modules == "1")
 
 
 @pytest.mark.parametrize("value", ["", "1"])
