@@ -198,7 +198,7 @@ jobs:
 
   newest-swift:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     container: swift:bookworm
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends curl make python3 zstd
@@ -211,6 +211,10 @@ jobs:
       - run: make test-long
       - if: ${{ !cancelled() }}
         run: make release
+      # The targets of make choose the native build system, which is not the default from Swift 6.4 on.
+      - name: Build and test with the default build system
+        if: ${{ !cancelled() }}
+        run: swift build && swift test
 
   recipes:
     runs-on: ubuntu-24.04
