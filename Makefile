@@ -90,7 +90,7 @@ sim: setup
 	@.build-release/release/amsim $(SEED) $(HOURS) $(COUNT)
 
 run:
-	@[ -x $(SERVER) ] || echo "The first build can take half an hour on two cores." \
+	@[ -x $(SERVER) ] || echo "The first build takes about 10 minutes on two fast EPYC cores." \
 	    "Its last steps take most of that time, so the counter stays near 99 %."
 	@$(MAKE) --no-print-directory $(SERVER)
 	@mkdir -p data
