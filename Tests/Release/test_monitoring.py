@@ -256,7 +256,7 @@ class Monitoring(Case):
         losses = {
             name.partition("{")[0] for name in (DROPPED_EVENTS, REFUSED_EVENTS, OUTPUT_DROPS, KAFKA_ERRORS)
         }
-        # This one needs a button. Tests/Conformance/buttons.py reads it from a running server.
+        # This one needs a button. Tests/scenarios/delivery/buttons reads it from a running server.
         absent = losses | {"amserver_ack_channel_up"}
         for name in sorted(absent):
             self.assertIn(f"`{name}`", (ROOT / "docs/reference/metrics.md").read_text())
