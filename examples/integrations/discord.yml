@@ -9,3 +9,6 @@ receivers:
     discord_configs:
       - webhook_url_file: /etc/amserver/discord-webhook
         title: '{{ template "__subject_brief" . }}'
+        # Discord bans an address after 10,000 responses with 429 in ten minutes.
+        # If a storm can have hundreds of groups, set:
+        # pause: 2s
