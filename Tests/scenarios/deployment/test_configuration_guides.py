@@ -148,8 +148,11 @@ def test_the_recipe_for_ci_finds_the_templates_of_the_server(reader_of):
     tls = "global:\n  http_config: {tls_config: {ca_file: /etc/alertmanager/ca.pem}}\n"
     machine.write("alertmanager.yml", text.replace("global:\n", tls))
     machine.environment["TMPDIR"] = str(machine.folder)
+    # As in the shallow clone of a branch, `origin/main` does not exist until it is fetched.
     reader.type(
-        "git init -q && git add *.yml *.tmpl && git update-ref refs/tags/origin/main $(git write-tree)"
+        "git init -q -b main && git add *.yml *.tmpl"
+        " && git -c user.name=operator -c user.email=operator@example.org commit -q -m base"
+        " && git clone -q --bare . origin.git && git remote add origin origin.git"
     )
     recipe = block("operations", heading)
     assert "team.tmpl" not in reader.type(recipe)
