@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import Deployment
-from samples import many_alerts, storm_alerts
+from samples import Json, alert, many_alerts, storm_alerts
 from steps import add_filter, rows, shows, visit
 from test_accessibility import violations
 
@@ -24,9 +24,12 @@ def storm() -> Iterator[Deployment]:
 
 
 @pytest.mark.parametrize(("width", "has_touch"), [(1440, False), (390, True)])
-@pytest.mark.parametrize("link", ["alerts", "alerts?receiver=pager"])
+@pytest.mark.parametrize(
+    ("link", "first_group_texts"),
+    [("alerts", ["HighErrorRate"]), ("alerts?receiver=pager", ["etcdNoLeader", "prod-eu"])],
+)
 def test_the_cause_and_the_cluster_are_on_the_first_screen(
-    page: Page, storm: Deployment, link: str, width: int, has_touch: bool
+    page: Page, storm: Deployment, link: str, first_group_texts: list[str], width: int, has_touch: bool
 ) -> None:
     page.set_viewport_size({"width": width, "height": 800})
     page.emulate_media(color_scheme="dark" if has_touch else "light", reduced_motion="reduce")
@@ -38,7 +41,7 @@ def test_the_cause_and_the_cluster_are_on_the_first_screen(
     expect(summary.get_by_role("button", name="cluster prod-eu 9")).to_be_in_viewport(ratio=1)
     first_group = page.locator(".group-head, .sent-group").first
     expect(first_group).to_be_in_viewport()
-    for text in ("etcdNoLeader", "prod-eu"):
+    for text in first_group_texts:
         expect(first_group).to_contain_text(text)
     cut = "(all) => all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent)"
     assert page.locator(".group h2 .cut-off").evaluate_all(cut) == []
@@ -48,6 +51,29 @@ def test_the_cause_and_the_cluster_are_on_the_first_screen(
     cause.click()
     expect(rows(page)).to_have_count(1)
     expect(summary).to_have_count(0)
+
+
+def test_the_cause_leads_the_board(page: Page, storm: Deployment) -> None:
+    page.goto(f"{storm.url}/#/board")
+    expect(page.locator(".tile").first).to_contain_text("etcdNoLeader")
+
+
+@pytest.mark.parametrize("total", [40, 41, 301])
+def test_the_newest_of_a_severity_lead_a_list_of_any_length(
+    page: Page, empty: Deployment, total: int
+) -> None:
+    def one(name: str, severity: str, number: int, minutes: int) -> Json:
+        labels = {"alertname": name, "severity": severity, "namespace": f"space-{number % 2}"}
+        return alert(labels | {"pod": f"pod-{number}"}, -minutes)
+
+    critical = [one("DiskFull", "critical", 0, 9000)]
+    incident = [one("CrashLooping", "warning", number, 5) for number in range(6)]
+    backlog = [one(f"Old{number}", "warning", number, 3000 + number) for number in range(total - 7)]
+    empty.post_alerts(critical + incident + backlog)
+    for view, selector, places in (("groups", ".group h2 b", 2), ("table", ".table .row", 6)):
+        visit(page, empty.url, f"alerts?view={view}")
+        for index, name in enumerate(["DiskFull", *["CrashLooping"] * places, "Old0"]):
+            expect(page.locator(selector).nth(index)).to_contain_text(name)
 
 
 def test_the_summary_shows_all_names_on_request_and_follows_the_filter(page: Page, storm: Deployment) -> None:

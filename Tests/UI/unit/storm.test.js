@@ -19,7 +19,7 @@ const many = (count, labelsOf) =>
     makeAlert({ alertname: "ABC"[n % 3], pod: `p${n}`, ...labelsOf(n) }),
   );
 
-test("the most severe and then the rarest name leads the summary and the list", () => {
+test("the most severe and then the rarest name leads the summary and a receiver's page", () => {
   const alerts = [
     ...many(50, (n) => ({ alertname: "Pod", severity: n ? "critical" : "info" })),
     ...many(1, () => ({ alertname: "Disk", severity: "warning" })),

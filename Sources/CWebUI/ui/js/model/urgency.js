@@ -34,7 +34,7 @@ export const sortByUrgency = (alerts) =>
   kindsByUrgency(alerts).flatMap((kind) => kind.sort((a, b) => b.startsAt - a.startsAt));
 
 /**
- * The order of a long list. Unlike on the board, an acknowledged alert stays with those of its severity.
+ * The order on a receiver's page. Unlike on the board, an acknowledged alert stays with those of its severity.
  * @param {Alert[]} alerts by priority
  */
 export const rarestFirst = (alerts) => kindsOf(alerts).flat();

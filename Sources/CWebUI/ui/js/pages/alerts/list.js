@@ -13,8 +13,6 @@ import { describeChanges, Group, groupAlerts, sortAlerts } from "../../model/gro
 import { labelLineTest } from "../../model/label-line.js";
 import { pickLabels } from "../../model/labels.js";
 import { SETTING_CHOICES } from "../../model/settings.js";
-import { isStorm } from "../../model/storm.js";
-import { namesFirst, rarestFirst } from "../../model/urgency.js";
 import { SECOND } from "../../text/duration.js";
 import { ACK_LINE_HEIGHT, ackLineCount } from "./ack-line.js";
 import { detailsLink } from "./details-link.js";
@@ -204,11 +202,9 @@ export class AlertList {
     const { isTable, sizes } = this;
     const groups = this.#grouped.get([this.alerts, address.query, isTable], () => {
       const order = chosenInQuery("sort", ORDERS);
-      const isByRarity = order === "severity" && isStorm(this.alerts);
-      const sorted = isByRarity ? rarestFirst(this.alerts) : sortAlerts(this.alerts, order);
+      const sorted = sortAlerts(this.alerts, order);
       if (isTable) return [new Group("table", sorted, [])];
-      const all = groupAlerts(sorted, groupingOfQuery(address.query), order);
-      return isByRarity ? namesFirst(all) : all;
+      return groupAlerts(sorted, groupingOfQuery(address.query), order);
     });
     const titleRoom = this.#titleRoom;
     this.#labelLines = this.#labelLinesMemo.get([groups, settings, titleRoom], () => {
