@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import ALERTMANAGER, AMSERVER, Deployment
-from samples import Json, many_silences, silence
+from samples import Json, alert, label_pairs, many_silences, silence
 from steps import add_filter, click, paste, press, shows, type_date, type_text, visit
 
 
@@ -62,6 +62,50 @@ def test_create_edit_extend_expire_recreate(page: Page, cleanup: ExitStack, prog
     assert len(shop.silences("Vacuum")) == 1
     click(page, "Undo")
     shows(page, "h1", "Expired")
+
+
+POD = (
+    "alertname=KubePodCrashLooping cluster=prod-eu-1 container=api endpoint=http env=production "
+    "instance=10.42.17.203:8080 job=kube-state-metrics namespace=checkout pod=checkout-api-5d9c7b6f4-l7xzk "
+    "prometheus=monitoring/k8s reason=CrashLoopBackOff service=kube-state-metrics severity=warning"
+)
+SMALL_WINDOWS = [(1366, 650), (390, 844)]
+
+
+@pytest.mark.parametrize(("width", "height"), SMALL_WINDOWS)
+def test_a_new_silence_shows_its_comment_before_the_times(
+    page: Page, empty: Deployment, width: int, height: int
+) -> None:
+    def expect_comment_first() -> None:
+        expect(page.locator(".form legend")).to_have_text(["What", "How long", "Why", "More"])
+        expect(page.get_by_label("Comment")).to_be_in_viewport(ratio=0.5)
+
+    empty.post_alerts([alert(label_pairs(POD), summary="A pod is crash looping.")])
+    page.set_viewport_size({"width": width, "height": height})
+    for link, place in (("alerts", ".group"), (f"alert/{empty.fingerprint()}", "#details")):
+        visit(page, empty.url, link)
+        click(page.locator(place), "Silence")
+        expect_comment_first()
+        expect(page.locator(".reach")).to_be_in_viewport(ratio=1)
+    for link in (f"silences/new?filter={POD.replace(' ', ',')}", "silences/new"):
+        visit(page, empty.url, link)
+        expect_comment_first()
+
+
+@pytest.mark.parametrize(("width", "height"), SMALL_WINDOWS)
+def test_editing_and_recreating_show_the_times_and_days_first(
+    page: Page, empty: Deployment, width: int, height: int
+) -> None:
+    created = empty.api("silences", silence("team=db"))["silenceID"]
+    page.set_viewport_size({"width": width, "height": height})
+    for buttons in (["Edit"], ["Expire", "Expire", "Recreate"]):
+        visit(page, empty.url, f"silences/{created}")
+        click(page, *buttons)
+        expect(page.locator(".form legend")).to_have_text(["What", "How long", "Why"])
+        for part in (".times", "[aria-label='Repeat on']"):
+            expect(page.locator(part)).to_be_in_viewport(ratio=1)
+        expect(page.get_by_label("Comment")).to_have_value("Known")
+        expect(page.get_by_label("Comment")).not_to_be_focused()
 
 
 @pytest.mark.failing_requests

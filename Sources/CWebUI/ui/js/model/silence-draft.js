@@ -226,7 +226,7 @@ export class SilenceDraft {
   }
 
   /**
-   * Messages by field, in the order of the form.
+   * Messages by field.
    * @param {number} now
    */
   problems(now) {

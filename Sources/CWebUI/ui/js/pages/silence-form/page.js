@@ -11,7 +11,7 @@ import { address, hasNavigated, navigate } from "../../data/navigation.js";
 import { calendar, changeSettings, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { isPhone, isTouch } from "../../dom/layout.js";
+import { isTouch } from "../../dom/layout.js";
 import { focusOn, focusWhenDrawn } from "../../dom/render.js";
 import { SilenceDraft } from "../../model/silence-draft.js";
 import { longestDuration } from "../../model/silence-policy.js";
@@ -60,8 +60,10 @@ export class SilenceFormPage {
       "aria-invalid": id in problems,
       "aria-describedby": problems[id] && `${id}-problem`,
     });
+    // A recreated silence has no `draft.id` either, but its comment is filled in, as in an edit.
+    const isNew = !address.id;
     // Only the comment is left to write. On a touch screen, its keyboard would cover what is silenced.
-    if (!this.#scope && !draft.id && draft.matchers.length > 0 && !isTouch()) focusWhenDrawn("comment");
+    if (!this.#scope && isNew && draft.matchers.length > 0 && !isTouch()) focusWhenDrawn("comment");
     this.#scope ??= new ScopeFields(draft);
     const preview = this.#preview.view(draft);
     const objections = objectionsTo(draft);
@@ -69,8 +71,8 @@ export class SilenceFormPage {
     const howLong = [presetButtons(draft), objectionNotes(objections, "duration")];
     const why = reasonFields(draft, field, objectionNotes(objections, "comment"));
     const [times, annotations] = [timeFields(draft, field), annotationFields(draft, field)];
-    // On a phone, what is required comes before all else.
-    const parts = isPhone()
+    // Below the times, the comment that a new silence requires would be outside a small laptop's window.
+    const parts = isNew
       ? { What: what, "How long": howLong, Why: why, More: [times, annotations] }
       : { What: what, "How long": [howLong, times], Why: [why, annotations] };
     const edited = store.silencesById.get(draft.id ?? "");
