@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import Deployment
-from samples import alert, silence
+from samples import acknowledgement, alert, silence
 from steps import click, open_schedule, shows, type_text, visit
 
 
@@ -54,6 +54,23 @@ def test_after_a_handover_a_group_shows_the_next_step(page: Page, cleanup: ExitS
     take_over(server, "duty", "eu-2")
     visit(page, server.url)
     expect(page.locator(".notified .cut-off")).to_have_text(["eu-2 (duty)", "manager"])
+
+
+@pytest.mark.parametrize(("width", "column"), [(1280, ".notified"), (390, ".brief")])
+def test_an_acknowledgement_is_not_credited_to_the_next_participant(
+    page: Page, cleanup: ExitStack, width: int, column: str
+) -> None:
+    server = cleanup.enter_context(Deployment(file="handover.yml"))
+    server.post_alerts([alert({"alertname": "Down"})])
+    server.await_record("kind=notification")
+    server.api("silences", acknowledgement("alertname=Down", author="eu-1"))
+    page.set_viewport_size({"width": width, "height": 800})
+    visit(page, server.url)
+    shows(page, column, "eu-1 (duty)", "ago")
+    take_over(server, "duty", "eu-2")
+    page.reload()
+    expect(page.locator(column)).to_have_text("eu-2 (duty)not notified")
+    shows(page, ".group", "Acknowledged by", "eu-1")
 
 
 def test_a_change_is_not_made_if_its_preview_is_outdated(page: Page, server: Deployment) -> None:

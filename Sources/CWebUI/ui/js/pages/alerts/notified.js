@@ -121,7 +121,8 @@ function deliveryState(group, worst) {
   if (worst.state !== "firing") return { mark: swatch(worst.state), text: worst.state };
   if (own.failed || own.place || (own.toldAt > 0 && group.waiting !== "group_wait")) return lastAttempt(own);
   if (own.integrations.length === 0) return { mark: icon("minus"), text: "sends nothing" };
-  if (worst.acknowledgement) return { mark: icon("acknowledged"), text: "acknowledged" };
+  // Beside a name, "acknowledged" would credit the participant who took over after the acknowledgement.
+  if (worst.acknowledgement) return { mark: icon("minus"), text: "not notified" };
   return { mark: icon("waiting"), text: group.dueAt ? `due ${calendar.moment(group.dueAt)}` : "sending" };
 }
 
