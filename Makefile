@@ -19,6 +19,7 @@
 #   make conform ARGS="stories --seed 7 --count 1"      one random story against AMServer and Alertmanager
 #   make list-tests               all Python tests; ARGS="-m weekly" selects by marker
 #   make sim SEED=7 HOURS=4       one simulated cluster (COUNT=100: that many seeds from SEED on)
+#   make mutants ARGS=--diff=HEAD      break each changed line of the engine: does a test notice? (ARGS=--help)
 #   make wear SCALE=30            accelerated aging of a cluster: does anything grow with its events?
 #   make soak MINUTES=10          notify 10,000 groups while one receiver hangs and one fails
 #   make fuzz TARGET=matcher SECONDS=60      fuzz one decoder (make fuzz: the list)
@@ -37,7 +38,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
-.PHONY: build programs install test test-long test-ui test-release sim run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint lint-workflows list-tests help docs release release-check setup
+.PHONY: build programs install test test-long test-ui test-release sim mutants run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint lint-workflows list-tests help docs release release-check setup
 
 SERVER := .build-release/release/amserver
 
@@ -88,6 +89,9 @@ bench-ui: $(if $(AMSERVER),,$(SERVER))
 sim: setup
 	@scripts/swift.sh release build --product amsim
 	@.build-release/release/amsim $(SEED) $(HOURS) $(COUNT)
+
+mutants: setup
+	@python3 scripts/mutants/main.py $(ARGS)
 
 run:
 	@[ -x $(SERVER) ] || echo "The first build takes about 10 minutes on two fast EPYC cores." \

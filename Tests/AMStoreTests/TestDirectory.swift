@@ -8,8 +8,9 @@ final class TestDirectory: Sendable {
     let path: String
 
     init() {
-        var name = Array("/tmp/amstore-XXXXXX".utf8CString)
-        path = mkdtemp(&name).map { String(cString: $0) } ?? "/tmp/amstore-none"
+        let parent = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+        var name = Array("\(parent)/amstore-XXXXXX".utf8CString)
+        path = mkdtemp(&name).map { String(cString: $0) } ?? "\(parent)/amstore-none"
     }
 
     deinit { removeAll() }
