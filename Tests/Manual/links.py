@@ -9,8 +9,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 
+PAGES = ["*.md", "docs/**/*.md", "examples/**/*.md", "Tests/**/*.md"]
 # The folders whose files may name a page by its path.
-NAMING = ["api", "examples", "monitoring", "packaging", "scripts", "Sources"]
+NAMING = ["api", "examples", "monitoring", "packaging", "scripts", "Sources", "Tests"]
 
 
 def prose(page: Path) -> str:
@@ -33,12 +34,15 @@ def exists(link: str, origin: Path) -> bool:
 
 
 def broken_links() -> Iterator[str]:
-    for page in sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/**/*.md")]):
+    for page in sorted(page for pattern in PAGES for page in ROOT.glob(pattern)):
         text = re.sub(r"`[^`\n]*`", "", prose(page))
         for link in re.findall(r'(?:\]\(|src=")(?![a-z]+:)([^)" ]+)', text):
             if not exists(link, page):
                 yield f"{page.relative_to(ROOT)}: {link}"
     for file in sorted(file for folder in NAMING for file in (ROOT / folder).rglob("*") if file.is_file()):
+        # Python's compiled copy of a file outlasts the file.
+        if file.suffix == ".pyc":
+            continue
         for link in re.findall(rb"(?<![\w/])docs/[\w/-]+\.md(?:#[\w-]+)?", file.read_bytes()):
             if not exists(link.decode(), ROOT):
                 yield f"{file.relative_to(ROOT)}: {link.decode()}"
