@@ -5,6 +5,8 @@ struct ForbiddenAPI: Sendable {
     var instead: String
     /// Files and directories that may use it.
     var except: [String] = []
+    /// Whether all files other than those of `SourceFile.isProduct` may use it.
+    var isAllowedInTests: Bool = false
     /// Whether an occurrence of the word is the forbidden one.
     var isMeant: @Sendable (Word) -> Bool
 
@@ -26,11 +28,11 @@ struct ForbiddenAPI: Sendable {
         },
         ForbiddenAPI(
             name: "SystemRandomNumberGenerator", instead: "`SeededRandom`",
-            except: ["Sources/AMBytes/SecureRandom.swift", "Sources/AMServer/", "Tests/"]
+            except: ["Sources/AMBytes/SecureRandom.swift", "Sources/AMServer/"], isAllowedInTests: true
         ) { _ in true },
         ForbiddenAPI(
             name: "Task", instead: "`Tasks`, which works without /proc",
-            except: ["Sources/AMSystem/Tasks.swift", "Tests/"]
+            except: ["Sources/AMSystem/Tasks.swift"], isAllowedInTests: true
         ) { use in
             use.isFollowed(by: "{") || use.isFollowed(by: "(")
                 || [".detached", ".sleep"].contains { use.rest.hasPrefix($0) }
@@ -42,8 +44,8 @@ struct ForbiddenAPI: Sendable {
                 "Sources/AMHTTPClient/OAuth2/TokenCache.swift", "Sources/AMServer/Buttons/",
                 "Sources/AMServer/Delivery/NotificationSender.swift",
                 "Sources/AMServer/Delivery/StatusInquiries.swift",
-                "Sources/AMServer/Events/WebhookEventOutput.swift", "Sources/amtool/Main.swift", "Tests/",
-            ]
+                "Sources/AMServer/Events/WebhookEventOutput.swift", "Sources/amtool/Main.swift",
+            ], isAllowedInTests: true
         ) { $0.rest.hasPrefix(".start") || $0.rest.hasPrefix(".wait") },
         ForbiddenAPI(
             name: "CommandLine", instead: "`ProgramArguments`, which works without /proc",
@@ -56,7 +58,7 @@ struct ForbiddenAPI: Sendable {
         ForbiddenAPI(
             name: "shutdownGracefully", instead: "`stop`", except: ["Sources/AMNet/ThreadShutdown.swift"]
         ) { _ in true },
-        ForbiddenAPI(name: "syncShutdownGracefully", instead: "`stop`", except: ["Tests/"]) { _ in true },
+        ForbiddenAPI(name: "syncShutdownGracefully", instead: "`stop`", isAllowedInTests: true) { _ in true },
         ForbiddenAPI(name: "NSLock", instead: "`Mutex` or `ConditionLock`") { _ in true },
         ForbiddenAPI(name: "print", instead: "a log line, or bytes written to descriptor 1") {
             $0.before != 0x2E && $0.isFollowed(by: "(")

@@ -2,19 +2,7 @@ import Testing
 
 @Suite struct ForbiddenAPITests {
     @Test func `code uses no forbidden API`() throws {
-        let forbidden = Dictionary(uniqueKeysWithValues: ForbiddenAPI.all.map { ($0.name, $0) })
-        let faults = try SourceTree.swift().flatMap { file in
-            let own = file.ownNames
-            return file.code.indices.flatMap { number in
-                file.words(inLine: number).compactMap { word -> String? in
-                    guard let ban = forbidden[word.text], ban.isMeant(word), !own.contains(word.text) else {
-                        return nil
-                    }
-                    if ban.except.contains(where: { file.path.hasPrefix($0) }) { return nil }
-                    return "\(file.path):\(number + 1): \(ban.name); use instead: \(ban.instead)"
-                }
-            }
-        }
+        let faults = try Self.faults(in: SourceTree.swift())
         #expect(faults.isEmpty, "\(faults.joined(separator: "\n"))")
     }
 
@@ -34,6 +22,16 @@ import Testing
         #expect(missed.isEmpty)
     }
 
+    @Test(arguments: [
+        ("Sources/AMCore", 3), ("Tests/AMSimulation", 3), ("Tests/amsim", 3), ("Tests/SimulationTests", 0),
+        ("Tests/Support", 0),
+    ])
+    func `the simulation may not use what only tests may`(directory: String, count: Int) {
+        let text = "var a = SystemRandomNumberGenerator(); Task { }; Tasks.start { }"
+        let file = SourceFile(path: directory + "/Sample.swift", raw: Array(text.utf8))
+        #expect(Self.faults(in: [file]).count == count)
+    }
+
     @Test func `comments and strings are not code`() {
         let text = """
             let a = "print(1) \\(Date()) \\"fatalError()" // try! as!
@@ -45,5 +43,22 @@ import Testing
         let file = SourceFile(path: "Sources/AMCore/Sample.swift", raw: Array(text.utf8))
         let words = file.code.flatMap { Word.all(in: $0).map(\.text) }
         #expect(words == ["let", "a", "Date", "let", "b", "let", "c"])
+    }
+
+    private static func faults(in files: [SourceFile]) -> [String] {
+        let forbidden = Dictionary(uniqueKeysWithValues: ForbiddenAPI.all.map { ($0.name, $0) })
+        return files.flatMap { file in
+            let own = file.ownNames
+            return file.code.indices.flatMap { number in
+                file.words(inLine: number).compactMap { word -> String? in
+                    guard let ban = forbidden[word.text], ban.isMeant(word), !own.contains(word.text) else {
+                        return nil
+                    }
+                    if ban.isAllowedInTests, !file.isProduct { return nil }
+                    if ban.except.contains(where: { file.path.hasPrefix($0) }) { return nil }
+                    return "\(file.path):\(number + 1): \(ban.name); use instead: \(ban.instead)"
+                }
+            }
+        }
     }
 }

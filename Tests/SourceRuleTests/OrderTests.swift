@@ -12,7 +12,9 @@ import Testing
     ]
 
     @Test func `iterations over dictionaries and sets have a fixed order`() throws {
-        let faults = try Self.faults(in: SourceTree.swift().filter { Self.modules.contains($0.target) })
+        let files = try SourceTree.swift().filter { Self.modules.contains($0.target) }
+        let faults = Self.faults(in: files)
+        #expect(Set(files.map(\.target)) == Self.modules)
         #expect(faults.isEmpty, "\(faults.joined(separator: "\n"))")
     }
 

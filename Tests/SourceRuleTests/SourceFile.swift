@@ -19,7 +19,9 @@ struct SourceFile: Sendable {
         return parts.count > 2 ? String(parts[1]) : ""
     }
 
-    var isProduct: Bool { path.hasPrefix("Sources/") }
+    /// Whether the rules for shipped code apply. They also apply to the simulation in `Tests`, because it is
+    /// optimized too, and a seed must always give the same run.
+    var isProduct: Bool { path.hasPrefix("Sources/") || target == "AMSimulation" || target == "amsim" }
 
     func words(inLine number: Int) -> [Word] { Word.all(in: code[number]) }
 
