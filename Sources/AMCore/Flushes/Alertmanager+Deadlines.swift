@@ -51,10 +51,11 @@ extension Alertmanager {
         let wasInFlight = cancelAttempt(&flush, i, .contextDeadlineExceeded)
         guard wasInFlight || flush.deliveries[i].attempts > 0 else {
             // No attempt was made, because this node was still waiting for the nodes with a lower position.
-            // A catch-up has had only a part of the flush's time, so it leaves its alerts to the next flush.
-            let isCatchUp = flush.deliveries[i].isCatchUp
-            flush.deliveries[i].state = isCatchUp ? .done : .failed(DeliveryOutcome.deadlineExceeded)
-            if isCatchUp { flush.keepsResolvedAlerts = true }
+            // A delivery that follows an outdated attempt has had only a part of the flush's time, so it leaves
+            // its alerts to the next flush.
+            let beganLate = flush.deliveries[i].followsOutdatedAttempt
+            flush.deliveries[i].state = beganLate ? .done : .failed(DeliveryOutcome.deadlineExceeded)
+            if beganLate { flush.keepsResolvedAlerts = true }
             return
         }
         tables.groups[flush.group].markMissed(of: flush, i)

@@ -153,7 +153,7 @@ extension Alertmanager {
         log(flush.failing(text))
         var new = Delivery(
             receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now)
-        new.isCatchUp = true
+        new.followsOutdatedAttempt = true
         if now.steady < attempt.protectedUntil ?? now.steady {
             new.earlierAttempts = old.earlierAttempts + old.attempts
         }

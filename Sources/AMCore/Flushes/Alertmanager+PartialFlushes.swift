@@ -44,7 +44,7 @@ extension Alertmanager {
     mutating func endWaitingCatchUps(of group: GroupIndex) {
         for number in tables.groups[group].partialFlushes {
             guard var flush = tables.flushes[number], let delivery = flush.deliveries.first,
-                delivery.isCatchUp, delivery.state == .waiting,
+                delivery.followsOutdatedAttempt, delivery.state == .waiting,
                 !(flush.predatesReload && delivery.awaitsRetry)
             else { continue }
             tables.flushes[number] = nil

@@ -206,7 +206,7 @@ struct Flush: Sendable {
             // A queued notification has already waited for the nodes with a lower position, before it entered
             // the queue.
             new.hasWaitedForPosition = queueCall.isOpen
-            new.isCatchUp = isPartial && !queueCall.isOpen
+            new.followsOutdatedAttempt = isPartial && !queueCall.isOpen
             guard let known = earlier.first(where: { deliveries[$0].id == new.id }) else {
                 deliveries.append(new)
                 return deliveries.count - 1

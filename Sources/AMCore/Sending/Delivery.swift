@@ -76,8 +76,10 @@ struct Delivery: Sendable {
     var currentSnapshot: [Flush.FlushAlert]?
     /// The alerts that an attempt was paging for when a reload cancelled it.
     var interruptedPages: [Flush.FlushAlert] = []
-    /// Whether it began when an outdated attempt ended, and so not at the group's timer.
-    var isCatchUp: Bool = false
+    /// Whether it began when an outdated attempt ended, and so not at the group's timer. After a success it is
+    /// the delivery of a partial flush (`catchUp`). After a final failure it starts over within its flush
+    /// (`continueAfterLateFailure`). Both may run out of time before their first attempt without failing.
+    var followsOutdatedAttempt: Bool = false
     /// How many attempts in a row had failed when it started over. Integrations see the total, because an
     /// email waits longer for the greeting after each failure.
     var earlierAttempts: Int = 0
