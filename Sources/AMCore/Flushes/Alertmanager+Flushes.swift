@@ -82,13 +82,14 @@ extension Alertmanager {
         passGroupStages(&flush)
     }
 
-    /// Runs the group stages, starting at the one at which the flush waited. The last one begins the deliveries.
+    /// Runs the group stages. The last one begins the deliveries. Only the first may wait, because a flush that
+    /// resumes runs them all.
     mutating func passGroupStages(_ flush: inout Flush) {
         // The stages call features, such as on-call, and need the resulting actions to run at once. While the
         // engine is performing another action (`isBusy`), it would only queue them.
         precondition(!workList.isBusy, "the action of a feature has begun a flush")
         var active = flush.remaining
-        for stage in Pipeline.perGroup[flush.stage...] {
+        for stage in Pipeline.perGroup {
             if stage.suppresses == nil || !flush.remaining.isEmpty {
                 let before = flush.remaining
                 let result = stage.run(&self, &flush)
@@ -105,7 +106,6 @@ extension Alertmanager {
                 if stage.decidesStates { active = flush.remaining }
                 if case .drop = result, stage.suppresses == nil { break }
             }
-            flush.stage += 1
         }
         if !flush.isOver { timers.add(.deadline(flush: flush.number), at: flush.deadline) }
         events?.flushPassedMutes(flush, tables)

@@ -54,9 +54,7 @@ struct Flush: Sendable {
     var queueCall = QueueCall.closed
     /// One for each integration of its receivers; empty until the flush reaches them.
     var deliveries: [Delivery] = []
-    /// How many stages of `Pipeline.perGroup` the flush has passed.
-    var stage = 0
-    /// Whether the flush is waiting, at the next of these stages, for the node to learn the cluster's state.
+    /// Whether the flush is waiting, at the first group stage, for the node to learn the cluster's state.
     var awaitsCluster = false
     /// Whether its deliveries began under an earlier configuration.
     var predatesReload = false

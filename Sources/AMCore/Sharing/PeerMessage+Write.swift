@@ -24,10 +24,10 @@ extension PeerMessage {
         for name in names { out.bytes(6, name.bytes, .always) }
         var differences = withDifferences ? BodyDifferences() : nil
         for record in records { out.message(7) { Self.write(record, &differences, to: &$0) } }
-        if !digest.isEmpty { out.bytes(8, Self.bytes(digest)) }
+        out.bytes(8, Self.bytes(digest))
         out.packed(9, markedBuckets.map { UInt64($0) })
-        if !marks.isEmpty { out.bytes(10, Self.bytes(marks.flatMap { [$0.fingerprint.rawValue, $0.mark] })) }
-        if !wanted.isEmpty { out.bytes(11, Self.bytes(wanted.map { $0.rawValue })) }
+        out.bytes(10, Self.bytes(marks.flatMap { [$0.fingerprint.rawValue, $0.mark] }))
+        out.bytes(11, Self.bytes(wanted.map { $0.rawValue }))
         out.uint(12, UInt64(steps))
         out.bool(13, isLeaving)
         var numbers: [UInt64] = []
