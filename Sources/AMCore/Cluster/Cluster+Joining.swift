@@ -130,6 +130,13 @@ extension Cluster {
         let expectsAlerts =
             settings.sharesAlerts && !isShadow && metadata.contains { $0.peerMetadata.sharesAlerts }
         readiness.update(progress, expectsAlerts: expectsAlerts, at: now.steady)
+        // Peers send the alerts on connections of their own. If a firewall only lets connections out, the join
+        // and the gossip work, and nothing else explains why each startup takes the whole timeout.
+        guard readiness.hasState, readiness.isFetching else { return }
+        log(
+            .warn,
+            "the peers' alerts did not all arrive within --cluster.settle-timeout; "
+                + "check that the peers can reach this node's cluster port over TCP")
     }
 
     /// Ends the first attempt to join all peers. From now on the node waits for the cluster to settle, and

@@ -35,6 +35,9 @@ struct Readiness: Sendable {
         deadline = now + max(settings.settleTimeout, Self.quietPeriod)
     }
 
+    /// Whether the node waits for alerts that it has asked a peer for.
+    var isFetching: Bool { fetch == .running }
+
     mutating func comparisonContinued(at now: SteadyTime) {
         if lastStepAt != nil { lastStepAt = now }
     }

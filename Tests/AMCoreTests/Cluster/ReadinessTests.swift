@@ -22,6 +22,13 @@ import Testing
         return Int(scene.seconds)
     }
 
+    /// How often each node has warned that it became ready without the alerts.
+    private static func warnings(_ scene: ClusterScene) -> [Int] {
+        scene.nodes.indices.map { node in
+            scene.logged(node) { $0.level == .warn && $0.message.contains("cluster port over TCP") }.count
+        }
+    }
+
     @Test(arguments: [1_000_000, 200_000_000] as [Int64])
     func `a node that is ready has the silences and the alerts`(latency: Int64) {
         var scene = Self.running()
@@ -29,6 +36,7 @@ import Testing
         scene.add(peers: [0]) { $0.cluster?.sharesAlerts = true }
         #expect(Self.awaitReady(&scene) <= 22)
         #expect(scene.comments(at: 1) == ["c"] && scene.nodes[1].value.view().alertCount == 1)
+        #expect(Self.warnings(scene) == [0, 0])
     }
 
     /// The node `a`, at second 20, with 40 alerts that take four steps of a comparison.
@@ -64,16 +72,19 @@ import Testing
         scene.unheard = []
         #expect(Self.awaitReady(&scene) < 35)
         #expect(scene.nodes[2].value.view().alertCount == 40)
+        #expect(Self.warnings(scene) == [0, 0, 0])
     }
 
-    @Test func `the wait for alerts ends at the settle timeout, and delays no page`() {
+    @Test func `the wait for alerts ends at the settle timeout with one warning, and delays no page`() {
         var scene = Self.running()
         scene.unheard = [0]
         scene.add(peers: [0]) { $0.cluster?.sharesAlerts = true }
         scene.post(["alertname": "B"], until: 1000, to: [1])
         scene.run(to: 50)
-        #expect(scene.sent.count == 1)
+        #expect(scene.sent.count == 1 && Self.warnings(scene) == [0, 0])
         #expect(Self.awaitReady(&scene) == 80)
+        scene.run(to: 150)
+        #expect(Self.warnings(scene) == [0, 1])
     }
 
     @Test func `alerts that a node rejects do not keep it from being ready`() {
@@ -90,7 +101,7 @@ import Testing
         var scene = Self.withManyAlerts { $0.cluster?.knowsOffers = false }
         scene.add(peers: [0]) { $0.cluster?.sharesAlerts = true }
         #expect(Self.awaitReady(&scene) == 21)
-        #expect(scene.nodes[1].value.view().alertCount == 40)
+        #expect(scene.nodes[1].value.view().alertCount == 40 && Self.warnings(scene) == [0, 0])
     }
 
     @Test func `nodes without alerts, and nodes that restart together, are ready within a second`() {
@@ -102,7 +113,7 @@ import Testing
         for node in 0..<3 { scene.kill(node) }
         for node in 0..<3 { scene.restart(node) }
         scene.run(to: 20.9)
-        #expect(scene.nodes.allSatisfy { $0.value.hasClusterState })
+        #expect(scene.nodes.allSatisfy { $0.value.hasClusterState } && Self.warnings(scene) == [0, 0, 0])
     }
 
     @Test(arguments: [[], [0], [0, 1, 2]], [false, true])
@@ -110,7 +121,7 @@ import Testing
         var scene = ClusterScene(.simple())
         if hasAddress { scene.addresses["b:9094"] = ClusterScene.endpoint(1) }
         scene.add(peers: peers)
-        #expect(Self.awaitReady(&scene) == 0)
+        #expect(Self.awaitReady(&scene) == 0 && Self.warnings(scene) == [0])
     }
 
     @Test func `while lookups time out a node is not ready, and does not page without the silences`() {
@@ -150,6 +161,6 @@ import Testing
         #expect(scene.sent == ["80 b +B -"])
         scene.lookupsTimeOut = false
         scene.run(to: 150)
-        #expect(scene.comments(at: 1) == ["c"] && scene.faults == [])
+        #expect(scene.comments(at: 1) == ["c"] && scene.faults == [] && Self.warnings(scene) == [0, 0])
     }
 }
