@@ -15,17 +15,17 @@ extension AlertSharing {
         }
     }
 
-    /// Whether a resolved alert must be kept. It is always kept while its resolution waits to be sent. After
-    /// that it is kept for at most `retention`, and only if some node's version still fires or a peer went
-    /// missing recently.
+    /// Whether a resolved alert must be kept. It is always kept while its resolution waits for the next batch.
+    /// After that it is kept for at most `retention`, and only if some node's version still fires, a peer went
+    /// missing recently, or its times wait for a link. That wait needs the bound too, because a peer behind a
+    /// firewall may never accept them.
     func isNeeded(_ slot: AlertSlot, _ times: AlertTimes, retention: GoDuration) -> Bool {
-        if entry(slot)?.isQueued == true || links.values.contains(where: { $0.hasQueuedTimes(of: slot) }) {
-            return true
-        }
+        if entry(slot)?.isQueued == true { return true }
         let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true
         let span =
             firesAtPeer || endedEarly.contains(slot) ? retention : min(limits.resolvedRetention, retention)
         guard now.wall - max(times.endsAt, times.updatedAt) < span else { return false }
         return firesAtPeer || peerMissingAt.map { now.steady - $0 < span } == true
+            || links.values.contains { $0.hasQueuedTimes(of: slot) }
     }
 }
