@@ -98,10 +98,10 @@ struct EscalateEndpointTests {
     @Test func `a confined right covers only the team's alerts`() throws {
         let right = SilencePermission(
             scopes: [[try Matcher(name: "team", op: .equal, value: "db")]], bypassScopes: [])
+        let alerts: [LabelSet] = [["team": "db"], ["team": "web"], ["a": "b"]]
         #expect(
-            [["team": "db"], ["team": "web"], ["a": "b"]].map { right.rejection(ofEscalating: $0) == nil }
-                == [
-                    true, false, false,
-                ])
+            alerts.map { right.rejection(ofEscalating: $0, showsLabels: true) == nil } == [
+                true, false, false,
+            ])
     }
 }

@@ -56,7 +56,10 @@ struct EscalateEndpoint {
         let permission = caller.silences.forAnswering(view.settings)
         for alert in slots.compactMap({ view.alerts[$0] }) {
             let labels = view.labels.set(alert.labels)
-            if !permission.covers(labels), let text = caller.silences.rejection(ofEscalating: labels) {
+            if !permission.covers(labels),
+                let text = caller.silences.rejection(
+                    ofEscalating: labels, showsLabels: caller.rights.contains(.read))
+            {
                 return .respond(Responses.problem(403, text))
             }
         }

@@ -52,6 +52,20 @@ struct SilenceRightsTests {
         #expect(try scene.silence(dba, "team=db", acknowledgement).status == 200)
     }
 
+    @Test(arguments: ["GET", "POST"], [false, true])
+    func `a rejected escalation names the alert only to a caller who may read`(method: String, mayRead: Bool)
+        throws
+    {
+        var scene = try AccessScene(
+            rules: AccessScene.rules + "\n  - {to: [group:bots], can: [silence], matchers: [team=web]}")
+        fire(1, in: &scene)
+        let response = scene.ask(
+            .proxied("member", mayRead ? "bots,web" : "bots"), method,
+            "/api/amserver/v1/alerts/escalate?filter=alertname=A", method == "POST" ? "{}" : nil)
+        #expect(response.status == 403 && text(response).contains("is outside of that"))
+        #expect(["alertname", "instance", "db"].allSatisfy { text(response).contains($0) == mayRead })
+    }
+
     @Test func `each set of matchers of a peer's silence must be confined`() throws {
         let team = try Matcher(name: "team", op: .equal, value: "db")
         let permission = SilencePermission(scopes: [[team]], bypassScopes: [])

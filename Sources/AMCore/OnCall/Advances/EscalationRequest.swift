@@ -286,10 +286,12 @@ extension AlertmanagerView {
 
 extension SilencePermission {
     /// Why the client may not acknowledge an alert, and so not escalate it. Nil if it may.
-    package func rejection(ofEscalating labels: LabelSet) -> String? {
+    /// - Parameter showsLabels: Whether the client may read alerts, so that the text may name this one.
+    package func rejection(ofEscalating labels: LabelSet, showsLabels: Bool) -> String? {
         let matchers = labels.labels.map { SilenceMatcher(name: $0.name, op: .equal, value: $0.value) }
         if matchers.lies(within: scopes) { return nil }
         let allowed = scopes.map(\.listText).joined(separator: " or ")
-        return "your silence permission is limited to \(allowed): the alert \(labels) is outside of that"
+        let alert = showsLabels ? "the alert \(labels)" : "a matching alert"
+        return "your silence permission is limited to \(allowed): \(alert) is outside of that"
     }
 }
