@@ -103,8 +103,8 @@ package struct Jira: Integration {
     }
 
     /// Returns the issue of the group's last notification, or nil if there is none, it is in another scope,
-    /// it is closed, or Jira does not show it. The group's label is not required, because some projects
-    /// reject labels.
+    /// it was moved, it is closed, or Jira does not show it. The group's label is not required, because some
+    /// projects reject labels.
     /// - Throws: The transport error, or the error of a status that is retried.
     private func remembered(
         in scope: String, _ notification: Notification, _ context: IntegrationContext
@@ -124,6 +124,12 @@ package struct Jira: Integration {
         }
         // A response that cannot be read still shows that the issue exists.
         let json = (try? JSONValue(parsing: response.body)) ?? .null
+        // Jira shows an issue that was moved to another project under its new key. The account may lack the
+        // permissions or transitions there, which would fail each flush. The ID counts too, because it is
+        // remembered if the creation returned no key.
+        if let shown = json["key"]?.string, !shown.isEmpty, shown != key, json["id"]?.string != key {
+            return nil
+        }
         let issue = JiraIssue(json, key: key)
         let resolution = json["fields"]?["resolution"]?["name"]?.string ?? ""
         let isWontFix = !resolution.isEmpty && resolution == section.wontFixResolution
