@@ -17,6 +17,34 @@ package struct UnrelatedAcknowledgements {
         func covers(_ alert: Fingerprint, from start: Timestamp, to end: Timestamp) -> Bool {
             start <= latestStart && silence.startsAt <= end && !silence.leavesOut(alert)
         }
+
+        /// Labels of which each alert that it matches has one: for each matcher set, those of the matcher that the
+        /// fewest alerts satisfy. Nil stands for any alert, if no matcher of a set lists its values.
+        /// - Parameter counts: How many alerts have each label.
+        func anchors(_ counts: [Label: Int]) -> [Label?] {
+            silence.matcherSets.flatMap { set -> [Label?] in
+                let choices = set.compactMap { matcher -> (labels: [Label?], count: Int)? in
+                    guard let labels = matcher.pinnedValues?.map({ Label(matcher.name, $0) }) else {
+                        return nil
+                    }
+                    return (labels, labels.reduce(0) { $0 + counts[$1, default: 0] })
+                }
+                return choices.min { $0.count < $1.count }?.labels ?? [nil]
+            }
+        }
+    }
+
+    /// A resolved alert, and the times between which it could be acknowledged.
+    private struct Incident {
+        let alert: HistoryRecord.Alert
+        let start: Timestamp
+        let end: Timestamp
+
+        init?(_ record: HistoryRecord) {
+            guard case .alert(let alert, let start, _) = record.content else { return nil }
+            // The time of a record is rounded down.
+            (self.alert, self.start, end) = (alert, start, record.time + .milliseconds(1))
+        }
     }
 
     private let query: HistoryQuery
@@ -65,19 +93,48 @@ package struct UnrelatedAcknowledgements {
 
     /// Compares the candidates with the records that `resolutions` selects. An alert could be acknowledged
     /// until the time of its record, even if its sender reports an earlier end.
+    ///
+    /// There may be thousands of both. So an alert is compared only with the candidates that were made while it
+    /// fired, and that are listed under one of its labels.
+    /// - Parameter records: The newest first, as on a page.
     package mutating func compare(with records: [HistoryRecord]) {
-        for record in records {
-            guard case .alert(let alert, let start, _) = record.content else { continue }
-            // The time of a record is rounded down.
-            let end: Timestamp = record.time + .milliseconds(1)
-            candidates.removeAll {
-                $0.covers(alert.fingerprint, from: start, to: end) && $0.silence.matches(alert.labels)
+        let incidents = records.compactMap(Incident.init)
+        var counts: [Label: Int] = [:]
+        for incident in incidents {
+            for label in incident.alert.labels.labels { counts[label, default: 0] += 1 }
+        }
+        // Each list ends with the latest `latestStart`.
+        var lists: [Label?: [Candidate]] = [:]
+        for candidate in candidates.sorted(by: { $0.latestStart < $1.latestStart }) {
+            for anchor in candidate.anchors(counts) { lists[anchor, default: []].append(candidate) }
+        }
+        var related: Set<Int> = []
+        for incident in incidents {
+            let (alert, start, end) = (incident.alert, incident.start, incident.end)
+            for anchor in [nil] + alert.labels.labels.map(Optional.some) {
+                guard let list = lists.index(forKey: anchor) else { continue }
+                var remaining: [Candidate] = []
+                while let candidate = lists.values[list].last, start <= candidate.latestStart {
+                    lists.values[list].removeLast()
+                    // The alerts that follow have ended even earlier, so it covers none of them either.
+                    if end < candidate.silence.startsAt { continue }
+                    if candidate.covers(alert.fingerprint, from: start, to: end),
+                        candidate.silence.matches(alert.labels)
+                    {
+                        related.insert(candidate.index)
+                    } else {
+                        remaining.append(candidate)
+                    }
+                }
+                lists.values[list] += remaining.reversed()
             }
         }
+        candidates.removeAll { related.contains($0.index) }
     }
 
     /// Removes the remaining candidates from the page in which they were found.
     package func remove(from page: inout HistoryPage) {
-        for candidate in candidates.reversed() { page.records.remove(at: candidate.index) }
+        let unrelated = Set(candidates.map(\.index))
+        page.records = page.records.enumerated().filter { !unrelated.contains($0.offset) }.map(\.element)
     }
 }

@@ -86,7 +86,7 @@ extension [SilenceMatcher] {
 
 extension SilenceMatcher {
     /// The only values that it accepts, or nil if they cannot be listed, or the label may be missing.
-    fileprivate var pinnedValues: [String]? {
+    var pinnedValues: [String]? {
         guard case .matcher(let matcher) = self, op == .equal || op == .regexp,
             let values = matcher.listedValues, !values.isEmpty, !values.contains("")
         else { return nil }

@@ -11,8 +11,6 @@ enum HistoryEndpoint {
     private static let exportType = "application/x-ndjson"
     /// The maximum number of records on a page.
     private static let maxRecords = 10_000
-    /// The maximum number of pages of resolutions that are read for the acknowledgements of one page.
-    private static let maxLookups: Int = 25
 
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         guard let history = call.app.storage.history else {
@@ -34,8 +32,9 @@ enum HistoryEndpoint {
         }
     }
 
-    /// Reads a page, without the acknowledgements of alerts that the query does not select. If the search for
-    /// their alerts takes too long or finds damage, the page keeps them.
+    /// Reads a page, without the acknowledgements of alerts that the query does not select. Their resolved
+    /// alerts are looked up once, because each page of an export repeats that. If the result has further pages
+    /// or damage, the page keeps them.
     private static func page(_ query: HistoryQuery, _ history: HistorySource, _ view: AlertmanagerView)
         -> Result<HistoryPage, HistoryFailure>
     {
@@ -43,20 +42,13 @@ enum HistoryEndpoint {
         guard case .success(var page) = result else { return result }
         var unrelated = UnrelatedAcknowledgements(in: page, of: query)
         unrelated.compare(with: view)
-        var end: HistoryPosition = .last
-        for _ in 0..<maxLookups {
-            guard var lookup = unrelated.resolutions else { break }
-            (lookup.end, lookup.limit) = (end, maxRecords)
-            let answer = history(lookup)
-            guard case .success(let resolved) = answer else { return answer }
-            if resolved.missing != nil { break }
-            unrelated.compare(with: resolved.records)
-            guard let next = resolved.next else {
-                unrelated.remove(from: &page)
-                break
-            }
-            end = next
-        }
+        guard var lookup = unrelated.resolutions else { return result }
+        lookup.limit = maxRecords
+        let answer = history(lookup)
+        guard case .success(let resolved) = answer else { return answer }
+        guard resolved.next == nil, resolved.missing == nil else { return result }
+        unrelated.compare(with: resolved.records)
+        unrelated.remove(from: &page)
         return .success(page)
     }
 
