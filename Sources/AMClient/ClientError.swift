@@ -39,7 +39,7 @@ extension ClientError {
         switch failure.kind {
         case .timeout: self.init(.timeout, failure.text)
         case .setup: self.init(.setup, failure.text)
-        case .connection, .cancelled: self.init(.unreachable, failure.text)
+        case .connection, .forgotten, .cancelled: self.init(.unreachable, failure.text)
         }
         isCancelled = failure.kind == .cancelled
     }

@@ -145,6 +145,8 @@ package struct TransportFailure: Error, Sendable, Equatable {
         case setup
         /// The name could not be resolved, the connection was refused, reset or broken, or TLS failed.
         case connection
+        /// A busy mail server has reset the connection before its greeting, so it can be dialed again.
+        case forgotten
     }
     package var kind: Kind
     /// The message for the log. It has the same form as Alertmanager's, such as `Post "URL": dial tcp …:

@@ -81,10 +81,10 @@ final class AcceptedStream {
             awaitReply()
             streams.shared.deliver(.ended(id, .unreadable(error)))
         case .written: close()
-        case .failed(let text, let hasBegun):
+        case .failed(let failure, let hasBegun):
             // A client that connects and sends nothing, such as a port check, causes no event.
             if idleSince < .distantFuture, hasBegun, !carriesPackets {
-                streams.shared.deliver(.ended(id, .failed(text)))
+                streams.shared.deliver(.ended(id, .failed(failure.text)))
             }
             streams.remove(number)
         }
@@ -107,7 +107,7 @@ final class AcceptedStream {
     }
 
     /// Closes this connection in favour of a new one.
-    func closeForNewConnection() { connection.fail("too many connections") }
+    func closeForNewConnection() { connection.fail(.other("too many connections")) }
 
     /// Writes a reply, then closes.
     func reply(_ reply: StreamReply) {

@@ -97,8 +97,8 @@ final class DialledStream {
         case .unreadable(let error):
             connection.close()
             end(.ended(dial.id, .unreadable(error)))
-        case .failed(let text, _):
-            end(.ended(dial.id, .failed(text)))
+        case .failed(let failure, _):
+            end(.ended(dial.id, .failed(failure.text)))
         }
     }
 

@@ -45,8 +45,8 @@ final class KeptConnections {
                 report(.written)
             // A peer that sends no receipt closes the connection when it has read the message. But it also does
             // so at its own timeout, which begins earlier than this node's.
-            case .failed("EOF", _) where NIODeadline.now() < halfway: remove(at: index, .written)
-            case .failed(let text, _): remove(at: index, .failed(text))
+            case .failed(.endOfInput, _) where NIODeadline.now() < halfway: remove(at: index, .written)
+            case .failed(let failure, _): remove(at: index, .failed(failure.text))
             case .secured, .message, .unreadable, .written: remove(at: index, .failed("no receipt"))
             }
         }

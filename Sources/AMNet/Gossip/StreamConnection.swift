@@ -19,7 +19,25 @@ final class StreamConnection: ChannelInboundHandler {
         /// The peer has confirmed that it read the message, and accepts another on this connection.
         case receipt
         /// The connection failed and is closed. `hasBegun` is false if no byte was received.
-        case failed(String, hasBegun: Bool)
+        case failed(Failure, hasBegun: Bool)
+    }
+
+    enum Failure: Equatable {
+        /// The peer has closed the connection.
+        case endOfInput
+        case other(String)
+
+        init(_ error: any Error) {
+            self = MailFailures.isEOF(error) ? .endOfInput : .other(GossipFailures.text(error))
+        }
+
+        /// The message for the log, as Go writes it.
+        var text: String {
+            switch self {
+            case .endOfInput: "EOF"
+            case .other(let text): text
+            }
+        }
     }
 
     /// The byte with which a node confirms a message and offers to reuse the connection. No message begins
@@ -35,7 +53,7 @@ final class StreamConnection: ChannelInboundHandler {
     /// Whether nothing but receipts may arrive.
     private var expectsReceipts = false
     /// Why the input has ended, or nil while it is open.
-    private var ending: String?
+    private var ending: Failure?
     private var outgoing: [UInt8] = []
     private var written = 0
 
@@ -57,7 +75,7 @@ final class StreamConnection: ChannelInboundHandler {
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }
 
     func handlerRemoved(context: ChannelHandlerContext) {
-        inputEnded("EOF", isOutputClosed: true)
+        inputEnded(.endOfInput, isOutputClosed: true)
         self.context = nil
     }
 
@@ -102,8 +120,8 @@ final class StreamConnection: ChannelInboundHandler {
 
     /// Handles the deadline. If received bytes are still being decoded, the failure waits for the result.
     private func timeIsUp() {
-        let text = "i/o timeout"
-        if isReading, decoder.isWorking { ending = ending ?? text } else { fail(text) }
+        let timeout = Failure.other("i/o timeout")
+        if isReading, decoder.isWorking { ending = ending ?? timeout } else { fail(timeout) }
     }
 
     /// Removes the deadline.
@@ -125,25 +143,25 @@ final class StreamConnection: ChannelInboundHandler {
     /// Closes the connection without an event.
     func close() {
         report = nil
-        fail("closed")
+        fail(.other("closed"))
     }
 
     /// Closes the connection with the event `failed`.
-    func fail(_ text: String) {
-        finish(text)
+    func fail(_ failure: Failure) {
+        finish(failure)
         guard let context else { return }
         // Turn reading on, because the TLS layer must receive the peer's close_notify to finish closing.
         if readsAhead { try? context.channel.syncOptions?.setOption(.autoRead, value: true) }
         context.close(promise: nil)
     }
 
-    private func finish(_ text: String) {
+    private func finish(_ failure: Failure) {
         isReading = false
         clearDeadline()
         decoder.end()
         let handler = report
         self.report = nil
-        handler?(.failed(text, hasBegun: decoder.hasBegun))
+        handler?(.failed(failure, hasBegun: decoder.hasBegun))
     }
 
     // MARK: In
@@ -157,10 +175,12 @@ final class StreamConnection: ChannelInboundHandler {
         guard report != nil else { return }
         let buffer = unwrapInboundIn(data)
         if expectsReceipts {
-            guard buffer.readableBytesView.elementsEqual([Self.receipt]) else { return fail("no receipt") }
+            guard buffer.readableBytesView.elementsEqual([Self.receipt]) else {
+                return fail(.other("no receipt"))
+            }
             report?(.receipt)
         } else if !decoder.add(buffer) {
-            fail("too much data is being received at once")
+            fail(.other("too much data is being received at once"))
         }
     }
 
@@ -192,26 +212,28 @@ final class StreamConnection: ChannelInboundHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if case ChannelEvent.inputClosed? = event as? ChannelEvent {
-            inputEnded("EOF", isOutputClosed: false)
+            inputEnded(.endOfInput, isOutputClosed: false)
         }
         if case .handshakeCompleted? = event as? TLSUserEvent { report?(.secured) }
         context.fireUserInboundEventTriggered(event)
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        inputEnded("EOF", isOutputClosed: true)
+        inputEnded(.endOfInput, isOutputClosed: true)
         context.fireChannelInactive()
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        inputEnded(GossipFailures.text(error), isOutputClosed: true)
+        inputEnded(Failure(error), isOutputClosed: true)
         context.close(promise: nil)
     }
 
     /// Handles the end of the input. With `isOutputClosed`, the output is closed too. If bytes are still being
     /// decoded, the failure waits for the result, because they may complete the message.
-    private func inputEnded(_ text: String, isOutputClosed: Bool) {
-        if ending == nil { ending = text == "EOF" && decoder.hasBegun ? "unexpected EOF" : text }
+    private func inputEnded(_ failure: Failure, isOutputClosed: Bool) {
+        if ending == nil {
+            ending = failure == .endOfInput && decoder.hasBegun ? .other("unexpected EOF") : failure
+        }
         guard let ending else { return }
         if isReading {
             if decoder.isWorking { decode() } else { fail(ending) }
@@ -236,7 +258,7 @@ final class StreamConnection: ChannelInboundHandler {
 
     private func pieceWritten(_ result: Result<Void, any Error>) {
         guard report != nil else { return }
-        if case .failure(let error) = result { return fail(GossipFailures.text(error)) }
+        if case .failure(let error) = result { return fail(Failure(error)) }
         if written < outgoing.count { return writePiece() }
         outgoing = []
         report?(.written)

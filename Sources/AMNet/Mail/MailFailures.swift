@@ -49,12 +49,22 @@ enum MailFailures {
         case let error as IOError:
             TransportFailure(.connection, "connect: \(SystemError.text(error.errnoCode))")
         case ChannelError.connectTimeout: TransportFailure(.timeout, "i/o timeout")
-        case ChannelError.ioOnClosedChannel, ChannelError.alreadyClosed, ChannelError.eof:
-            TransportFailure(.connection, "EOF")
+        case _ where isEOF(error): TransportFailure(.connection, "EOF")
         case is NIOSSLError, is NIOSSLExtraError, is BoringSSLError:
             TransportFailure(.connection, handshake("\(error)"))
         case is CancellationError: TransportFailure(.cancelled, "context canceled")
         default: TransportFailure(.connection, "\(error)")
+        }
+    }
+
+    /// Whether an error only says that an established connection was closed. With TLS, that includes a close
+    /// without close_notify.
+    static func isEOF(_ error: any Error) -> Bool {
+        switch error {
+        case ChannelError.ioOnClosedChannel, ChannelError.alreadyClosed, ChannelError.eof,
+            NIOSSLError.uncleanShutdown:
+            true
+        default: false
         }
     }
 
@@ -79,7 +89,7 @@ enum MailFailures {
         if message.contains("WRONG_VERSION_NUMBER") {
             return "tls: first record does not look like a TLS handshake"
         }
-        if message.contains("uncleanShutdown") || message.contains("eofDuringHandshake") { return "EOF" }
+        if message.contains("eofDuringHandshake") { return "EOF" }
         return "tls: \(message)"
     }
 }

@@ -13,7 +13,7 @@ final class RedialingMailConnection: MailConnection {
     static let keepaliveSeconds: Int = 15
     /// What `reply` of the wrapped connection throws if `wasForgotten` is true.
     static let forgotten: TransportFailure = TransportFailure(
-        .connection, "connection reset by a busy server before its greeting")
+        .forgotten, "connection reset by a busy server before its greeting")
 
     private let current: Mutex<any MailConnection>
     private let redial: @Sendable () async throws(TransportFailure) -> any MailConnection
@@ -42,7 +42,7 @@ final class RedialingMailConnection: MailConnection {
             do throws(TransportFailure) {
                 return try await connection.reply()
             } catch {
-                guard error.text == Self.forgotten.text else { throw error }
+                guard error.kind == .forgotten else { throw error }
             }
             let next: any MailConnection = try await redial()
             current.withLock { $0 = next }

@@ -15,7 +15,7 @@ extension TransportFailure {
             return DeliveryFailure(shown, mayRetry: true, reason: .contextDeadlineExceeded)
         case .cancelled:
             return DeliveryFailure(shown, mayRetry: false, reason: .contextCanceled)
-        case .setup, .connection:
+        case .setup, .connection, .forgotten:
             return DeliveryFailure(shown, mayRetry: true)
         }
     }

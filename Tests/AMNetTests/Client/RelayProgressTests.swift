@@ -92,7 +92,9 @@ import Testing
 
     @Test func `a forgotten connection is dialed again, and any other failure ends the session`() async {
         let forgotten = RedialingMailConnection.forgotten
-        let later = Mutex([forgotten, TransportFailure(.connection, "EOF"), forgotten])
+        let later = Mutex([
+            TransportFailure(.forgotten, "reworded"), TransportFailure(.connection, "EOF"), forgotten,
+        ])
         let connection = RedialingMailConnection(Failing(failure: forgotten)) {
             Failing(failure: later.withLock { $0.removeFirst() })
         }

@@ -144,7 +144,7 @@ package struct Email: Integration {
         switch kind {
         case .timeout: DeliveryFailure(text, mayRetry: true, reason: .contextDeadlineExceeded)
         case .cancelled: DeliveryFailure(text, mayRetry: false, reason: .contextCanceled)
-        case .setup, .connection: DeliveryFailure(text, mayRetry: true)
+        case .setup, .connection, .forgotten: DeliveryFailure(text, mayRetry: true)
         }
     }
 
