@@ -129,6 +129,7 @@ private struct LZWEncoder {
         guard let first = bytes.first else { return }
         let mask = table.count - 1
         var code = Int(first)
+        // A `for` loop would call generic code for each byte in a debug build, which slows the tests.
         var next = 1
         while next < bytes.count {
             let byte = bytes[next]

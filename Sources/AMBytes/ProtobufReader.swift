@@ -107,6 +107,8 @@ package struct ProtobufReader: Sendable {
     package mutating func varint() throws(ProtobufError) -> UInt64 {
         let start = at
         var value: UInt64 = 0
+        // A `for` loop over `stride` would call generic code for each byte in a debug build, which slows the
+        // tests.
         var shift: UInt64 = 0
         while shift < 70 {
             guard at < end else { throw ProtobufError(.truncated, at: start) }

@@ -53,8 +53,8 @@ enum OnCallAction {
     case reviewSilence(SilenceNumber, at: SteadyTime)
     /// Flush a group now, even if a flush of it is running.
     case flush(GroupIndex)
-    /// Decide again what the running flush with this number sends. The group's timer is not reset, so that it
-    /// stays in step with peers that have no flush running.
+    /// Decide again what the group's running flush sends. The group's timer is not reset, so that it stays in
+    /// step with peers that have no flush running.
     case renewFlush(GroupIndex)
     /// Write a group to the journal, because its watch has changed.
     case writeGroup(GroupIndex)

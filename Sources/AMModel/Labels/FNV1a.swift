@@ -16,6 +16,7 @@ package struct FNV1a: Sendable {
     @inlinable
     package mutating func feed(_ bytes: UnsafeRawBufferPointer) {
         var hash = value
+        // A `for` loop would call generic code for each byte in a debug build, which slows the tests.
         var next = 0
         while next < bytes.count {
             hash = (hash ^ UInt64(bytes[next])) &* 1_099_511_628_211

@@ -5,8 +5,7 @@ internal import AMText
 
 /// Posts each notification as an adaptive card to a workflow of Microsoft Teams.
 ///
-/// Responses follow `TeamsCard.check`, and the URL is a secret. A message that is too large for Teams lists
-/// fewer alerts, and says how many are left out.
+/// Responses follow `TeamsCard.check`, and the URL is a secret.
 package struct MSTeamsV2: Integration {
     private let address: SecretAddress
     private let client: HTTPClientOptions
