@@ -10,23 +10,36 @@ struct TerminalTableTests {
         return TerminalTable(table: table, width: width, paint: paint, namesCells: true).text
     }
 
-    private static func screenLines(_ text: String, width: Int) -> Int {
-        text.split(separator: "\n").reduce(0) { $0 + ($1.count + width - 1) / width }
-    }
-
     private static let alerts: [[String]] =
         [["Alertname", "Starts At", "Summary", "State"]]
         + ["PrometheusOperatorRejectedResources", "KubePodNotReady", "KubePodNotReady", "TargetDown"].map {
             [$0, "2026-01-01 10:00:00 UTC", "A pod has not been ready for more than 15 minutes.", "active"]
         }
 
-    @Test func `no width takes more lines than the unwrapped table, or loses a word`() {
-        let unwrapped: String = Self.text(Self.alerts, width: 500)
-        let words = Set(Self.alerts.dropFirst().joined().flatMap { $0.split(separator: " ") })
-        for width in stride(from: 1, through: 131, by: 5) {
-            let text: String = Self.text(Self.alerts, width: width)
-            #expect(Self.screenLines(text, width: width) <= Self.screenLines(unwrapped, width: width))
+    private static let history: [[String]] =
+        [["Time", "Event", "Subject", "Details"]]
+        + ["payments", "checkout", "monitoring"].map {
+            [
+                "2026-01-01 10:00:00 UTC", "notified", "engineer-1/webhook[0]",
+                #"1 firing {alertname="KubePersistentVolumeFillingUp", namespace="\#($0)"}"#,
+            ]
+        }
+
+    private static let wideCharacters: [[String]] = [
+        ["Alertname", "Summary"], ["DiskFull", String(repeating: "디스크가 가득 찼습니다 ", count: 8)],
+        ["Fire", String(repeating: "🔥🔥 full ", count: 20)],
+    ]
+
+    @Test(arguments: [alerts, history, wideCharacters])
+    func `no width loses a word, or leaves it to the terminal to wrap one that fits`(rows: [[String]]) {
+        let words = Set(rows.dropFirst().joined().flatMap { $0.split(separator: " ") })
+        for width in stride(from: 5, through: 160, by: 5) {
+            let text: String = Self.text(rows, width: width)
             #expect(words.isSubset(of: text.split(whereSeparator: \.isWhitespace)))
+            let tooWide = text.split(separator: "\n").filter { line in
+                line.unicodeScalars.reduce(0) { $0 + ($1.isASCII ? 1 : 2) } > width
+            }
+            #expect(tooWide.allSatisfy { $0.split(separator: " ").count == 1 }, "\(width): \(tooWide)")
         }
     }
 

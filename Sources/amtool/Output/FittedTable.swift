@@ -91,8 +91,11 @@ struct FittedTable {
         (lines.first ?? []).indices.map { column in lines.flatMap { $0[column] }.map(measure).max() ?? 0 }
     }
 
+    /// The most terminal cells that a character may take.
+    static func width(of scalar: Unicode.Scalar) -> Int { mayBeWide(scalar) ? 2 : 1 }
+
     /// Whether a terminal may give the character two cells: East Asian scripts, full-width forms and emoji.
-    static func mayBeWide(_ scalar: Unicode.Scalar) -> Bool {
+    private static func mayBeWide(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case ..<0x1100: false
         case ...0x11FF, 0x2329...0x232A, 0x2E80...0xA4CF, 0xA960...0xA97F, 0xAC00...0xD7FF, 0xF900...0xFAFF,
@@ -117,18 +120,27 @@ struct FittedTable {
         return lines
     }
 
-    /// Wraps lines to a width, only at spaces. A longer word gets a line of its own.
+    /// Wraps lines to a width in terminal cells, only at spaces. A longer word gets a line of its own.
     static func wrapped(_ lines: [String], width: Int) -> [String] {
         lines.flatMap { line -> [String] in
-            var rest = line.unicodeScalars[...]
+            var rest = line[...].unicodeScalars
             var out: [String] = []
-            while !rest.dropFirst(width).isEmpty,
-                let end = rest.prefix(width + 1).lastIndex(of: " ") ?? rest.firstIndex(of: " ")
+            while let overflow = firstIndex(beyond: width, in: rest),
+                let end = rest[...overflow].lastIndex(of: " ") ?? rest.firstIndex(of: " ")
             {
                 if end > rest.startIndex { out.append(String(rest[..<end])) }
                 rest = rest[end...].drop { $0 == " " }
             }
             return rest.isEmpty && !out.isEmpty ? out : out + [String(rest)]
+        }
+    }
+
+    /// The first character that does not fit into a width, or nil if all do.
+    private static func firstIndex(beyond width: Int, in text: Substring.UnicodeScalarView) -> String.Index? {
+        var used: Int = 0
+        return text.firstIndex { scalar in
+            used += Self.width(of: scalar)
+            return used > width
         }
     }
 }

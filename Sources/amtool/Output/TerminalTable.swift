@@ -11,20 +11,13 @@ struct TerminalTable {
     /// Whether a stacked record repeats the names of the columns. Only its first cell never does.
     let namesCells: Bool
 
-    /// The plain table if it fits, and otherwise the layout that takes the fewest lines on the screen.
+    /// The plain table if it fits, and otherwise the shorter of two layouts that wrap between words.
     var text: String {
         let plain: String = table.unwrapped(paint)
         if table.rows.count < 2 || Self.lineWidths(plain).allSatisfy({ $0 <= width }) { return plain }
-        // If several are equally long, the first wins, so the most readable comes first.
-        let layouts: [String] = [table.text(width: width, paint), stacked, flat].compactMap(\.self)
-        return layouts.map { (text: $0, lines: screenLines($0)) }.min { $0.lines < $1.lines }?.text ?? plain
-    }
-
-    /// One line for each row, which the terminal wraps. The indentation of a cell's second line would fill
-    /// whole lines of the screen, so line breaks are escaped.
-    private var flat: String {
-        let rows = table.rows.map { row in row.map { FittedTable.Cell(VisibleText.line($0.text), $0.style) } }
-        return FittedTable(rows: rows).unwrapped(paint)
+        let records: String = stacked
+        guard let wrapped = table.text(width: width, paint) else { return records }
+        return screenLines(wrapped) <= screenLines(records) ? wrapped : records
     }
 
     private var stacked: String { table.rows.dropFirst().map(stacked).joined() }
@@ -72,7 +65,7 @@ struct TerminalTable {
                 widths.append(current)
                 current = 0
             } else {
-                current += FittedTable.mayBeWide(scalar) ? 2 : 1
+                current += FittedTable.width(of: scalar)
             }
         }
         return current > 0 ? widths + [current] : widths

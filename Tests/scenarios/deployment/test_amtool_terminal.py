@@ -118,6 +118,11 @@ def screen_lines(text: str, columns: int = 80) -> int:
     return sum(math.ceil(len(line) / columns) for line in text.splitlines())
 
 
+def table_of(text: str) -> str:
+    """Drops the sentences around a table, which amtool does not wrap."""
+    return re.sub(r"^(You are on call|Warning:) .*\n+", "", text, flags=re.MULTILINE)
+
+
 def test_no_table_cuts_a_word(shell: Shell) -> None:
     acknowledgement = shell.piped("ack KubePodCrashLooping namespace=payments-production").strip()
     shell.piped(
@@ -127,10 +132,14 @@ def test_no_table_cuts_a_word(shell: Shell) -> None:
     eventually("the history", lambda: "override created" in shell.piped("history --kind=silence"))
     for line in (*TABLES, f"silence update {acknowledgement} -c 'Rolling back'"):
         # Stacked records have no header.
-        words = set(shell.piped(line).partition("\n")[2].split())
+        words = set(table_of(shell.piped(line)).partition("\n")[2].split())
         assert words, line
         for columns in (80, 200):
-            assert words - set(shell.screen(line, columns).split()) == set(), (line, columns)
+            screen = table_of(shell.screen(line, columns, starter=()))
+            assert words - set(screen.split()) == set(), (line, columns)
+            # The terminal would cut a longer line. That is unavoidable only for a single word.
+            too_wide = [one for one in screen.splitlines() if len(one) > columns and len(one.split()) > 1]
+            assert too_wide == [], (line, columns)
     for line in ("alert", "silence", "history --kind=silence"):
         assert screen_lines(shell.screen(line, starter=())) <= screen_lines(shell.piped(line)), line
     assert max(map(len, shell.screen("silence", 240).splitlines())) <= 240
