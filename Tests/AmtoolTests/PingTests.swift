@@ -56,7 +56,7 @@ import Testing
         let machine = Self.machine([command], respondingAt: "http://" + address)
         let outcome = await machine.run("ping", "--find-server")
         #expect(outcome == FakeMachine.Outcome(out: "http://\(address) responds: HTTP status 200\n"))
-        #expect(Self.asked(by: machine) == ["localhost:9093", address])
+        #expect(Self.asked(by: machine) == [address])
     }
 
     @Test func `it tries each address of the servers once, and no other program's`() async {
@@ -67,11 +67,11 @@ import Testing
             "amserver --cluster.listen-address=:9094 --web.listen-address",
         ])
         let outcome = await machine.run("ping", "--find-server")
-        #expect(Self.asked(by: machine) == ["localhost:9093", "localhost:9000", "localhost:9001"])
+        #expect(Self.asked(by: machine) == ["localhost:9000", "localhost:9093", "localhost:9001"])
         #expect(outcome.code == 1 && outcome.errors.ranges(of: "connection refused").count == 3)
     }
 
-    @Test func `it looks no further without the flag, with a URL, or if the default responds`() async {
+    @Test func `it looks for no server without the flag, or with a URL`() async {
         let server = ["amserver --web.listen-address=:9000"]
         let plain = Self.machine(server, respondingAt: "http://localhost:9000")
         #expect(await plain.run("ping").code == 1 && Self.asked(by: plain) == ["localhost:9093"])
@@ -79,8 +79,25 @@ import Testing
             server, respondingAt: "http://localhost:9000", environment: ["ALERTMANAGER_URL": "localhost:9093"]
         )
         #expect(await told.run("ping", "--find-server").code == 1 && told.requests.count == 1)
-        let usual = Self.machine(server, respondingAt: "http://localhost:9093")
-        #expect(await usual.run("ping", "--find-server").code == 0 && usual.requests.count == 1)
+    }
+
+    @Test(arguments: [":9000", "10.0.0.7:9093", ":9000 --web.listen-address=:9001"])
+    func `a neighbour on the default address does not respond for the server`(address: String) async {
+        let machine = Self.machine(
+            ["amserver --web.listen-address=" + address], respondingAt: "http://localhost:9093")
+        #expect(await machine.run("ping", "--find-server").code == 1)
+        #expect(!Self.asked(by: machine).contains("localhost:9093"))
+    }
+
+    @Test(arguments: [
+        "", "amserver --config.file=am.yml", "prometheus --web.listen-address=:9090",
+        "amserver --web.listen-address=vsock://:9093", "amserver --web.listen-address=:9093",
+        "amserver --web.listen-address=:9093 --web.listen-address=:9000",
+    ])
+    func `it asks only the default if it finds no address, or that one first`(command: String) async {
+        let machine = Self.machine([command], respondingAt: "http://localhost:9093")
+        #expect(await machine.run("ping", "--find-server").code == 0)
+        #expect(Self.asked(by: machine) == ["localhost:9093"])
     }
 
     @Test func `an invalid URL is an error`() async {

@@ -66,4 +66,7 @@ class HealthCheck(ImageCase):
         self.addCleanup(server.child.send_signal, signal.SIGCONT)
         server.child.send_signal(signal.SIGSTOP)
         for url in ("", "http://localhost:9000", "https://localhost:9000"):
-            self.assertIn("localhost:9000", self.check("--timeout=200ms", url=url, status=1))
+            said = self.check("--timeout=200ms", url=url, status=1)
+            self.assertIn("localhost:9000", said)
+            # Another server may have the default port.
+            self.assertNotIn("localhost:9093", said)

@@ -15,7 +15,9 @@ extension ToolCommand {
             flags: [
                 .toggle(
                     "find-server", \.findsServer,
-                    help: "If no URL is set, also try the listen addresses of the running servers.")
+                    help:
+                        "If no URL is set, try the listen addresses of the running servers instead of the default."
+                )
             ], action: Tool.ping)
     }
 }
@@ -24,20 +26,15 @@ extension ToolCommand {
 extension Tool {
     func ping() async throws(ToolError) {
         guard options.url.isEmpty else { return try await ping(options.url) }
-        guard options.findsServer else { return try await ping(Self.defaultURL) }
+        let found: [String] = options.findsServer ? ServerProcesses(files: system.files).urls : []
         var failures: [String] = []
-        func responds(_ url: String) async -> Bool {
+        // If the server has another address, a neighbour on the default one must not respond in its place.
+        for url in found.isEmpty ? [Self.defaultURL] : found {
             do throws(ToolError) {
-                try await ping(url)
-                return true
+                return try await ping(url)
             } catch {
                 failures.append(error.text)
-                return false
             }
-        }
-        if await responds(Self.defaultURL) { return }
-        for url in ServerProcesses(files: system.files).urls where url != Self.defaultURL {
-            if await responds(url) { return }
         }
         throw ToolError(failures.joined(separator: "\n"), hasBlankLine: false)
     }
