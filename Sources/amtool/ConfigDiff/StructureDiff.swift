@@ -228,6 +228,8 @@ struct ComparedConfiguration {
     let secrets: [Secret]
     /// The contents of the template files by file name.
     let templates: [String: [UInt8]]
+    /// The patterns of `templates` as they are written, so that they are the same in any directory.
+    let patterns: [(text: String, hasFiles: Bool)]
 
     init(
         _ path: String, addedDirectory: String, _ configuration: Configuration<some Sendable>,
@@ -235,13 +237,19 @@ struct ComparedConfiguration {
     ) throws(FileAccess.Failure) {
         self.path = path
         var templates: [String: [UInt8]] = [:]
-        for pattern in configuration.templates {
-            for file in try files.glob(pattern) {
+        var patterns: [(text: String, hasFiles: Bool)] = []
+        for (index, pattern) in configuration.templates.enumerated() where !pattern.isEmpty {
+            let matches: [String] = try files.glob(pattern)
+            let written: String? = configuration.locations.text(
+                at: ConfigPath().key("templates").index(index))
+            patterns.append((written ?? pattern, !matches.isEmpty))
+            for file in matches {
                 let name = file.split(separator: "/").last.map(String.init) ?? file
                 templates[name] = FileText.guessedLines(try files.read(file)).text
             }
         }
         self.templates = templates
+        self.patterns = patterns
         settings = configuration.settings
         secrets = configuration.secrets
         // Strip the longer path first, because one directory may be inside the other.

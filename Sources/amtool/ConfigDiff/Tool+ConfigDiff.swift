@@ -59,6 +59,7 @@ extension Tool {
             startingAt: [options.argument, options.secondArgument].map(FilePath.directory))
         let old: ComparedConfiguration = try side(options.argument, before, map)
         let new: ComparedConfiguration = try side(options.secondArgument, additions, map)
+        warnOfUnreadTemplates(old, new)
         let labels: [LabelSet]
         let origin: ConfigDifference.Origin
         if !options.alertsFile.isEmpty {
@@ -104,6 +105,19 @@ extension Tool {
                 path, addedDirectory: additions.directory, configuration, system.files)
         } catch {
             throw ToolError("\(path): \(error.text)", hasBlankLine: false, code: 2)
+        }
+    }
+
+    /// Names each pattern for which neither side has a file. If only one side has none, the report lists the
+    /// files as added or removed.
+    private func warnOfUnreadTemplates(_ old: ComparedConfiguration, _ new: ComparedConfiguration) {
+        let patterns: [(text: String, hasFiles: Bool)] = old.patterns + new.patterns
+        var skipped: Set<String> = Set(patterns.filter(\.hasFiles).map(\.text))
+        for pattern in patterns.map(\.text) where skipped.insert(pattern).inserted {
+            let advice: String = pattern.hasPrefix("/") ? " See --map-dir." : ""
+            warn(
+                "Warning: no file matches \(Quote.quote(pattern)) on either side, "
+                    + "so its templates were not compared.\(advice)")
         }
     }
 
