@@ -147,6 +147,8 @@ extension Tool {
             return try HTTPClientOptions(settings, system.files)
         } catch let error as ConfigError {
             throw ToolError("failed to load HTTP config file: \(error.text)", hasBlankLine: false)
+        } catch let error as FileAccess.Failure {
+            throw ToolError("failed to load HTTP config file: \(error.text)", hasBlankLine: false)
         } catch {
             throw ToolError(
                 "failed to load HTTP config file: \(String(describing: error))", hasBlankLine: false)

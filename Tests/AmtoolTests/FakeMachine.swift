@@ -30,6 +30,8 @@ final class FakeMachine: Sendable {
     private let isShellJob: Bool
     private let width: Int
     private let zones: ZoneDatabase
+    /// The maximum size of any file, in bytes.
+    private let fileLimit: Int
     private let output = Mutex<[Int: [UInt8]]>([:])
     private let writtenFiles = Mutex<[String: String]>([:])
     private let received = Mutex<[String]>([])
@@ -38,7 +40,7 @@ final class FakeMachine: Sendable {
     init(
         files: [String: String] = [:], environment: [String: String] = ["HOME": "/home"],
         terminals: Set<Int32> = [], isShellJob: Bool = true, width: Int = 80,
-        zones: ZoneDatabase = ZoneDatabase { _ in nil },
+        zones: ZoneDatabase = ZoneDatabase { _ in nil }, fileLimit: Int = .max,
         headers: HTTPFields = HTTPFields(), server: @escaping Server = { _, _, _ in (200, "[]") }
     ) {
         self.files = files.mapValues { Array($0.utf8) }
@@ -49,6 +51,7 @@ final class FakeMachine: Sendable {
         self.isShellJob = isShellJob
         self.width = width
         self.zones = zones
+        self.fileLimit = fileLimit
     }
 
     /// For files that are not in UTF-8.
@@ -61,6 +64,7 @@ final class FakeMachine: Sendable {
         isShellJob = true
         width = 80
         zones = ZoneDatabase { _ in nil }
+        fileLimit = .max
     }
 
     /// The files that amtool wrote.
@@ -89,22 +93,27 @@ final class FakeMachine: Sendable {
 
     private var tool: ToolEnvironment {
         let files = files
+        let (whole, fileLimit) = (WholeFiles(), fileLimit)
+        @Sendable func read(_ path: String) throws(FileAccess.Failure) -> [UInt8] {
+            guard let bytes = files[path] else {
+                throw FileAccess.Failure("open \(path): no such file or directory")
+            }
+            return try whole.read(path, limit: fileLimit) { _ in bytes }
+        }
         return ToolEnvironment(
             environment: environment,
             files: FileAccess(
-                read: { (path) throws(FileAccess.Failure) in
-                    guard let bytes = files[path] else {
-                        throw FileAccess.Failure("open \(path): no such file or directory")
-                    }
-                    return bytes
-                },
+                read: read,
                 glob: { (pattern) throws(FileAccess.Failure) in
                     if pattern == "[" { throw FileAccess.Failure("syntax error in pattern") }
                     return files.keys.filter { (try? GlobPattern(pattern).matches($0)) == true }.sorted()
                 }),
             readWhole: { path in
-                files[path].map { .success($0) }
-                    ?? .failure(ToolError("open \(path): no such file or directory"))
+                do throws(FileAccess.Failure) {
+                    return .success(try read(path))
+                } catch {
+                    return .failure(ToolError(error.text))
+                }
             },
             isDirectory: { path in
                 if files[path] != nil { return false }

@@ -18,12 +18,19 @@ extension ToolCommand {
 // `amtool check-config`.
 extension Tool {
     func checkConfig() throws(ToolError) {
+        var inputError: ToolError?
         let environment = CheckConfigRun.Environment(
             files: system.files, zones: system.zones(), now: system.now(),
             address: { IPAddress(literal: $0) },
             isDirectory: system.isDirectory,
             standardInput: {
-                system.hasInput() ? try? system.readWhole(ToolEnvironment.standardInputPath).get() : nil
+                guard system.hasInput() else { return nil }
+                switch system.readWhole(ToolEnvironment.standardInputPath) {
+                case .success(let bytes): return bytes
+                case .failure(let error):
+                    inputError = error
+                    return nil
+                }
             }, standardInputStatus: system.inputStatus)
         do throws(CheckConfigRun.Failure) {
             try CheckConfigRun(options.check, adding: additions, dialect: features.dialect, in: environment)
@@ -31,6 +38,7 @@ extension Tool {
                     on: options.arguments, log: log,
                     warn: { system.errors(Array("amtool: warning: \($0)\n".utf8)) }, write: system.out)
         } catch {
+            if error == .noInput, let inputError { throw inputError }
             let hasBlankLine: Bool = error != .noInput && error.hasBlankLine
             throw ToolError(error.text, hasBlankLine: hasBlankLine, code: error.exitCode)
         }

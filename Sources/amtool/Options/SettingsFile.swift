@@ -29,6 +29,8 @@ struct SettingsFile {
                 found = try FlatFile.read(try environment.files.read(path))
             } catch let error as ConfigError {
                 throw ToolError("could not load config file: \(error.text)", hasBlankLine: false)
+            } catch let error as FileAccess.Failure {
+                throw ToolError("could not load config file: \(error.text)", hasBlankLine: false)
             } catch {
                 throw ToolError(
                     "could not load config file: \(String(describing: error))", hasBlankLine: false)

@@ -11,14 +11,25 @@ extension ToolEnvironment {
     static func system() -> ToolEnvironment {
         let environment = variables()
         let output = StandardOutput()
+        let whole = WholeFiles()
+        let files = FileAccess(
+            read: { (path) throws(FileAccess.Failure) in
+                try whole.read(path, limit: ConfigLimits.documentBytes) {
+                    (limit) throws(FileAccess.Failure) in
+                    try SystemFile.read(path, limit: limit)
+                }
+            }, glob: FileAccess.system(limit: ConfigLimits.documentBytes).glob)
         return ToolEnvironment(
-            environment: environment, files: .system(limit: ConfigLimits.documentBytes),
+            environment: environment, files: files,
             readWhole: { path in
                 do throws(FileAccess.Failure) {
-                    if path == standardInputPath {
-                        return .success(try SystemFile.readStandardInput(limit: wholeFileLimit))
-                    }
-                    return .success(try SystemFile.read(path, limit: wholeFileLimit))
+                    return .success(
+                        try whole.read(path, limit: wholeFileLimit) { (limit) throws(FileAccess.Failure) in
+                            if path == standardInputPath {
+                                return try SystemFile.readStandardInput(limit: limit)
+                            }
+                            return try SystemFile.read(path, limit: limit)
+                        })
                 } catch {
                     return .failure(ToolError(error.text))
                 }

@@ -6,7 +6,7 @@ import AMText
 struct ToolEnvironment: Sendable {
     var environment: [String: String]
     var files: FileAccess
-    /// Reads a file without the size limit of `files`.
+    /// Reads a file or standard input, with a larger size limit than that of `files`.
     var readWhole: @Sendable (String) -> Result<[UInt8], ToolError>
     /// Whether the path is a directory, or nil if it does not exist.
     var isDirectory: @Sendable (String) -> Bool?
