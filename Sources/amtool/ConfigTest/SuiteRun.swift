@@ -100,22 +100,12 @@ struct SuiteRun: Sendable {
         }
     }
 
-    /// Creates the integrations. Files with secrets may be missing, as on a machine for tests. TLS files
-    /// are not read, because a simulation makes no connection.
+    /// Creates the integrations.
     private func setup(
         _ suite: TestSuite, _ configuration: Configuration<any Integration>
     ) throws(SuiteErrors) -> Simulation.Setup {
-        let files = resources.directories.reading(resources.files)
-        let tlsFiles: Set<String> = configuration.tlsFiles
-        let lenient = FileAccess(
-            read: { (path) throws(FileAccess.Failure) in
-                if tlsFiles.contains(path) { return Array(Self.tlsPlaceholder.utf8) }
-                do throws(FileAccess.Failure) {
-                    return try files.read(path)
-                } catch {
-                    return Array(Self.placeholder.utf8)
-                }
-            }, glob: files.glob)
+        let lenient: FileAccess = SimulatedFiles(configuration)
+            .reading(resources.directories.reading(resources.files))
         let templates: TemplateSet
         do throws(TextFailure) {
             templates = try TemplateLoading(zones: resources.environment.zones).load(
@@ -145,9 +135,4 @@ struct SuiteRun: Sendable {
                 }
             })
     }
-
-    /// The contents of missing files. Valid both as a URL and as a token.
-    private static let placeholder = "http://made-up.invalid/"
-    /// The contents of TLS files. Creating an integration only checks that a CA file has this line.
-    private static let tlsPlaceholder: String = "-----BEGIN CERTIFICATE-----"
 }
