@@ -132,8 +132,13 @@ extension SilenceDraft {
 
     /// Returns the draft with the `amserver_` annotations of `known`, the silence that it edits, if the
     /// request omitted annotations.
-    func withKeptAnnotations(of known: Silence?) -> SilenceDraft {
+    func withKeptAnnotations(of known: Silence?, at now: Timestamp) -> SilenceDraft {
         guard keepsAnnotations, let known else { return self }
+        // "Recreate" in Grafana or karma posts the ID of an expired silence with a new start, and its form shows
+        // an ordinary silence. An edit that is saved just too late has the old start. An override is nothing
+        // without its annotation.
+        let isRecreated = known.state(at: now) == .expired && startsAt.seconds != known.startsAt.seconds
+        guard !isRecreated || known.isOverride else { return self }
         var draft = self
         let kept = known.annotations.labels.filter { $0.name.hasPrefix(SilenceAnnotation.prefix) }
         draft.annotations = LabelSet(kept + annotations.labels)

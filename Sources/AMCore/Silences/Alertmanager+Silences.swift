@@ -6,7 +6,8 @@ extension Alertmanager {
     /// pages and escalation continue meanwhile, and users must be able to stop them.
     mutating func setSilence(_ posted: SilenceDraft, _ request: RequestID) {
         let known = tables.silences[posted.id]
-        let draft = posted.withKeptAnnotations(of: known).redirectedToOriginal { tables.silences[$0] }
+        let draft = posted.withKeptAnnotations(of: known, at: now.wall)
+            .redirectedToOriginal { tables.silences[$0] }
         let replacesSilence = known?.isAcknowledgement == false
         if let journalFailure, !draft.isAcknowledgement || replacesSilence {
             return respond(request, .notWritable(journalFailure))
