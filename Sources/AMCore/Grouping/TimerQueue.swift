@@ -46,7 +46,7 @@ struct TimerQueue: Sendable {
     /// With no more entries than this, removing outdated ones is not worth the time.
     private static let cleanupSlack = 128
 
-    private var items = TimeOrderedQueue<SteadyTime, Item>()
+    private(set) var items = TimeOrderedQueue<SteadyTime, Item>()
     /// How many entries remained after the last `removeOutdated`.
     private var countAfterCleanup = 0
     private var lastToken: Token = Token()

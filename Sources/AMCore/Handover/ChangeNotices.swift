@@ -4,7 +4,7 @@ internal import AMText
 /// the schedules, so no peer knows them, and a restart loses them.
 struct ChangeNotices: Sendable {
     /// Oldest first.
-    private var waiting: [(owed: OwedNotice, deadline: SteadyTime)] = []
+    private(set) var waiting: [(owed: OwedNotice, deadline: SteadyTime)] = []
     private var latest = Timestamp.zero
 
     var nextDeadline: SteadyTime? { waiting.first?.deadline }

@@ -40,8 +40,8 @@ enum HandoverAction {
 struct Handovers: Sendable {
     private let limits: Limits
     /// The undelivered notices, in the order of the configuration. Their IDs are unique.
-    private var owed: [OwedNotice] = []
-    private var changes = ChangeNotices()
+    private(set) var owed: [OwedNotice] = []
+    private(set) var changes = ChangeNotices()
     /// When to call `review`, or nil if no review is needed until `reviewSoon` is called.
     private(set) var wakeAt: SteadyTime?
 

@@ -17,8 +17,8 @@ package struct InboundAlertLimits: Sendable {
 /// Reserved capacity for inbound alerts that the limits against alert storms would drop. Those limits assume
 /// that a dropped alert is sent again, but a service usually calls a webhook only once.
 struct InboundReserve: Sendable {
-    private var left: Int
-    private var weights: [Fingerprint: Int] = [:]
+    private(set) var left: Int
+    private(set) var weights: [Fingerprint: Int] = [:]
 
     init(_ limits: InboundAlertLimits) { left = limits.reserve }
 

@@ -35,7 +35,7 @@ package struct WatchTable: Sendable {
     /// The watch of each group, which views copy. It may be shorter than the table of groups.
     private(set) var slots: Chunked<GroupIndex, GroupWatch?> = Chunked()
     /// The watched groups by the hash of their key. Routes with equal matchers share keys.
-    private var byKeyHash: [UInt64: [GroupIndex]] = [:]
+    private(set) var byKeyHash: [UInt64: [GroupIndex]] = [:]
     /// The hash of each watched group's key.
     private(set) var keyHashes: [GroupIndex: UInt64] = [:]
     /// When each group is reviewed next.

@@ -17,7 +17,7 @@ struct Announcements: Sendable {
     private static let missPenalty = 2
 
     /// The alerts that the first node is expected to announce, each with its deadline, oldest first.
-    private var checks: ArraySlice<(slot: AlertSlot, deadline: SteadyTime)> = []
+    private(set) var checks: ArraySlice<(slot: AlertSlot, deadline: SteadyTime)> = []
     /// The alerts among them that the first node has not announced yet.
     private var awaited = SlotSet()
     private var score = 0

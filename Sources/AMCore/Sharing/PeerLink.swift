@@ -26,7 +26,7 @@ struct PeerLink: Sendable {
     }
 
     /// A message that is in flight until its `Outcome`, which the transport reports within its timeout.
-    private struct Flight: Sendable {
+    struct Flight: Sendable {
         let bytes: Int
         let isAnswer: Bool
         /// When it left, and `arrivedBytes` at that time, or nil while it waits for the disk.
@@ -34,7 +34,7 @@ struct PeerLink: Sendable {
         var alerts: [Fingerprint] = []
     }
 
-    private struct Queue: Sendable {
+    struct Queue: Sendable {
         var order: ArraySlice<AlertSlot> = []
         var members = SlotSet()
     }
@@ -42,16 +42,16 @@ struct PeerLink: Sendable {
     private(set) var window: SendWindow
     /// The step of the peer's `InitialFetch` whose end it must be told.
     var fetchStep: PeerMessage.FetchStep?
-    private var queues = [Queue](repeating: Queue(), count: Priority.allCases.count)
+    private(set) var queues = [Queue](repeating: Queue(), count: Priority.allCases.count)
     /// The alerts of failed messages, until `queueLost`.
-    private var lost = SlotSet()
+    private(set) var lost = SlotSet()
     /// By ticket.
-    private var flights: [UInt64: Flight] = [:]
+    private(set) var flights: [UInt64: Flight] = [:]
     /// The size of the `flights` that have left, and of those that wait for the disk.
     private(set) var sentBytes: Int = 0
     private(set) var unwrittenBytes: Int = 0
     private var arrivedBytes: Int = 0
-    private var answersInFlight: Int = 0
+    private(set) var answersInFlight: Int = 0
 
     init(_ limits: SharingLimits) { window = SendWindow(limits) }
 

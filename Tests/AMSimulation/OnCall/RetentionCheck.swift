@@ -38,6 +38,18 @@ struct RetentionCheck {
         ).tableSizes
     }
 
+    /// Whether a handover is so near that its notice or reminder may still be retried.
+    private func isNearHandover(_ machine: Int) -> Bool {
+        guard let engine = site.world.machines[machine].node?.value else { return false }
+        let (now, limits) = (engine.timeInUse, engine.options.limits)
+        // A notice that is no longer due stays until the next review.
+        let since: Timestamp = now - limits.handoverNotice - limits.maxReviewInterval
+        return engine.settings.schedules.contains {
+            $0.lastHandover(after: since, until: now) != nil
+                || $0.handover(after: now, until: now + ($0.remindBefore ?? .zero)) != nil
+        }
+    }
+
     private func leftovers(on machine: Int) -> [String] {
         guard let sizes = site.world.tableSizes(machine) else {
             return ["node \(machine) is down at the end"]
@@ -47,13 +59,19 @@ struct RetentionCheck {
         // wait for its first beat began, and its last beat), which are kept for a year.
         let silences = disk.silences.values.count { !$0.comment.contains(SilenceAnnotation.repetition) }
         let beats = 2 * site.world.workload.settings[0].heartbeats.count
-        let counts = [
+        let counts: [(String, Int)] = [
             ("alerts", max(sizes.alerts, disk.alerts.count)),
             ("groups", max(sizes.groups, disk.groups.count)),
             ("flushes", sizes.flushes), ("deliveries", sizes.deliveries), ("silences", silences),
             ("log entries", max(sizes.logEntries, disk.logEntries.count) - beats),
             ("timers", disk.silences.isEmpty ? sizes.timers - blank.timers : 0),
             ("labels", disk.silences.isEmpty ? sizes.labels - blank.labels : 0),
+            ("watches of groups", sizes.groupWatches),
+            ("watches of silences", sizes.silenceWatches - (disk.silences.count - silences)),
+            ("handover notices", isNearHandover(machine) ? 0 : sizes.handoverNotices),
+            ("notices of changed shifts", sizes.changeNotices),
+            ("reserved inbound alerts", sizes.reservedAlerts), ("inbound requests", sizes.inboundRequests),
+            ("shared alerts", sizes.sharedAlerts), ("items for its peers", sizes.sharingBacklog),
         ]
         return counts.filter { $1 > 0 }.map { "node \(machine) keeps \($1) \($0) after the retention" }
     }
