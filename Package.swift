@@ -88,17 +88,25 @@ let valueModules: [Target] = [
     .target(
         name: "AMTesting", dependencies: ["AMSystem", "AMText", "CCapabilities"], path: "Tests/Support",
         swiftSettings: strict),
+    .target(
+        name: "AMEngineTesting", dependencies: ["AMCore", "AMText"], path: "Tests/EngineSupport",
+        swiftSettings: strict),
     tests("AMBytesTests", ["AMBytes"]),
     tests("AMTextTests", ["AMText"]),
     tests("AMTemplateTests", ["AMTemplate", "AMText"]),
     tests("AMGossipTests", ["AMGossip", "AMText", "AMBytes"]),
-    tests("AMCoreTests", ["AMCore", "AMModel", "AMGossip", "AMText", "AMBytes"]),
+    tests("AMCoreTests", ["AMCore", "AMEngineTesting", "AMModel", "AMGossip", "AMText", "AMBytes"]),
     tests("AMConfigTests", ["AMTemplate", "AMConfig", "AMCore", "AMText", "AMNotify"]),
     tests("AMStoreTests", ["AMStore", "AMCore", "AMSystem", "AMText", "AMBytes", "CSQLite"]),
-    tests("AMNotifyTests", ["AMTemplate", "AMNotify", "AMConfig", "AMCore", "AMText", "AMBytes"]),
+    tests(
+        "AMNotifyTests",
+        ["AMTemplate", "AMNotify", "AMConfig", "AMCore", "AMEngineTesting", "AMText", "AMBytes"]),
     tests(
         "AMWebTests",
-        ["AMTemplate", "AMWeb", "AMConfig", "AMNotify", "AMCore", "AMGossip", "AMText", "AMBytes"]),
+        [
+            "AMTemplate", "AMWeb", "AMConfig", "AMNotify", "AMCore", "AMEngineTesting", "AMGossip", "AMText",
+            "AMBytes",
+        ]),
     tests("SimulationTests", ["AMSimulation", "AMCore", "AMGossip", "AMText"]),
     tests("SourceRuleTests", []),
 ]

@@ -43,6 +43,7 @@ import Testing
         disk.alerts[.lowest] = AlertRow(
             body: AlertBody(labels: ["alertname": "A"], annotations: [:], generatorURL: ""),
             times: AlertTimes(startsAt: stop, endsAt: stop + .minutes(4), updatedAt: stop), groups: [])
+        server.disk = disk
         server.value = Alertmanager(
             options: EngineOptions(dispatchAt: server.now.steady), settings: server.value.settings,
             recovered: disk, randomSource: SeededRandom(seed: 1), now: server.now)

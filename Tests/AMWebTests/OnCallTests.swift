@@ -24,7 +24,7 @@ struct OnCallTests {
         let keys = try load(keys: Self.key)
         for name in ["A.1", "B"] { fire(name) }
         server.now = Now(wall: server.now.wall + .seconds(1), steady: server.now.steady + .seconds(1))
-        for case .deliver(let sent) in server.value.turn([.wake], at: server.now).effects {
+        for case .deliver(let sent) in server.step(.wake).effects {
             link = "/ack/" + keys.token(for: try #require(AckLink(sent, sentAt: server.now.wall)))
         }
     }

@@ -88,7 +88,7 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
 
     @Test func `a broken journal and a full inbox give an error`() throws {
         var server = try TestServer(file: file)
-        _ = server.value.turn([.journal(failure: "disk full")], at: server.now)
+        _ = server.step(.journal(failure: "disk full"))
         let silence = """
             {"matchers":[{"name":"a","value":"b","isRegex":false}],"startsAt":"2020-01-01T00:00:00Z",
             "endsAt":"2099-01-01T00:00:00Z","createdBy":"x","comment":"y"}

@@ -1,6 +1,7 @@
 import AMBytes
 import AMConfig
 import AMCore
+import AMEngineTesting
 import AMNotify
 import AMTesting
 import AMText
@@ -11,6 +12,8 @@ import Synchronization
 struct TestServer {
     @Boxed var app: WebApp
     @Boxed var value: Alertmanager
+    /// The contents of the journal.
+    @Boxed var disk = JournalContents()
     var now: Now
     var configuration: ConfigurationStatus
     var gate: WebGate
@@ -25,6 +28,7 @@ struct TestServer {
     private(set) var log: [LogLine] = []
     /// What timers and `take` have caused, and the notifications that requests have caused.
     var effects: [Effect] = []
+    private var check = EngineCheck()
     private var wakeAt: SteadyTime?
     private var nextRequest: UInt64 = 1
     private var generation = 0
@@ -107,9 +111,17 @@ struct TestServer {
         return gate.decide(request, needing: access, passwordChecks)
     }
 
+    /// Runs and checks one turn, and writes its changes. Its effects are left to the caller.
+    mutating func step(_ input: Input) -> Turn {
+        let turn = value.turn([input], at: now)
+        for change in turn.changes { disk.apply(change) }
+        check.verify(value, disk, after: turn)
+        return turn
+    }
+
     /// Passes an input to the engine.
     mutating func take(_ input: Input) {
-        let turn = value.turn([input], at: now)
+        let turn = step(input)
         wakeAt = turn.wakeAt
         effects += turn.effects
     }
@@ -172,7 +184,7 @@ struct TestServer {
         case .input(let make, let makeResponse):
             let id = RequestID(number: nextRequest)
             nextRequest += 1
-            let turn = value.turn([make(id)], at: now)
+            let turn = step(make(id))
             wakeAt = turn.wakeAt
             for case .log(let line) in turn.effects { log.append(line) }
             for case .deliver(let sent) in turn.effects { effects.append(.deliver(sent)) }
@@ -201,7 +213,7 @@ struct TestServer {
             generation += 1
             configuration = ConfigurationStatus(
                 original: loaded.original, hash: 12_346, isCurrent: true, loadedAt: now.wall)
-            wakeAt = value.turn([.reload(loaded.settings, generation: generation)], at: now).wakeAt
+            wakeAt = step(.reload(loaded.settings, generation: generation)).wakeAt
             return .done
         }
     }

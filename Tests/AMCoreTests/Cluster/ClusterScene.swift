@@ -1,5 +1,6 @@
 import AMBytes
 import AMCore
+import AMEngineTesting
 import AMGossip
 import AMTesting
 import AMText
@@ -25,8 +26,14 @@ struct ClusterScene {
         var events: [AMCore.Event] = []
         var exports: [ClusterSnapshot] = []
         var shadowResult: ShadowResult?
-        /// Broken invariants that were found after turns.
-        var faults: [String] = []
+        var check = EngineCheck(checksQuietTurns: true)
+
+        mutating func turn(_ inputs: [Input], at moment: Now) -> Turn {
+            let turn = value.turn(inputs, at: moment)
+            for change in turn.changes { disk.apply(change) }
+            check.verify(value, disk, after: turn)
+            return turn
+        }
     }
 
     /// An event in the queue.
@@ -72,6 +79,10 @@ struct ClusterScene {
     var lookupsTimeOut = false
     /// One in this many packets is lost, or none if it is 0.
     var lossOneIn = 0
+    /// One in this many user messages on streams is lost although its stream succeeds, or none if it is 0.
+    var streamLossOneIn = 0
+    /// If set, each packet and user message arrives a second time, up to this many nanoseconds later.
+    var repeatDelay: Int64?
     /// The longest delay of a packet or stream, in nanoseconds.
     var latency: Int64 = 1_000_000
     /// How much longer user messages on streams take, in nanoseconds.
@@ -270,27 +281,26 @@ struct ClusterScene {
         Int64.random(in: 100_000...max(100_001, latency), using: &random)
     }
 
+    private mutating func isLost(oneIn count: Int) -> Bool {
+        count > 0 && Int.random(in: 0..<count, using: &random) == 0
+    }
+
+    private mutating func repeatLater(_ event: Event) {
+        guard let repeatDelay else { return }
+        let delay = Int64.random(in: 0...repeatDelay, using: &random)
+        later(event, in: delay)
+    }
+
     // MARK: Turns
 
     mutating func turn(_ number: Int, _ inputs: [Input]) {
         guard nodes[number].isUp else { return }
         let moment = moment(number)
-        let (turn, faults) = Self.checkedTurn(of: &nodes[number].value, inputs, at: moment)
-        nodes[number].faults += faults
+        let turn = nodes[number].turn(inputs, at: moment)
         nodes[number].wakeAt = turn.wakeAt
         if let result = turn.shadowResult { nodes[number].shadowResult = result }
         nodes[number].events += turn.events.flatMap(\.events)
-        for change in turn.changes { nodes[number].disk.apply(change) }
         for effect in turn.effects { perform(effect, number) }
-    }
-
-    /// Each separate read of a node's engine would copy it in a debug build.
-    private static func checkedTurn(of engine: inout Alertmanager, _ inputs: [Input], at moment: Now)
-        -> (Turn, faults: [String])
-    {
-        let turn = engine.turn(inputs, at: moment)
-        // The check visits all tables, so it is only done while they are small.
-        return (turn, engine.tableSizes.alerts < 20 ? engine.brokenInvariants() : [])
     }
 
     private mutating func deliver(_ number: Int, _ input: Input, in span: Int64 = 200_000) {
@@ -335,8 +345,9 @@ struct ClusterScene {
     private mutating func perform(_ action: GossipAction, _ number: Int) {
         switch action {
         case .send(let to, let bytes):
-            if lossOneIn > 0, Int.random(in: 0..<lossOneIn, using: &random) == 0 { return }
+            if isLost(oneIn: lossOneIn) { return }
             later(.packet(from: number, to: to, bytes), in: randomDelay())
+            repeatLater(.packet(from: number, to: to, bytes))
         case .dial(let dial):
             let delay = randomDelay() + (dial.awaitsReply ? 0 : streamDelay)
             later(.stream(from: number, process: nodes[number].process, dial), in: delay)
@@ -404,6 +415,9 @@ struct ClusterScene {
             node: from, process: process, dialled: dial.id, awaitsReply: dial.awaitsReply)
         if !dial.awaitsReply {
             later(.input(node: from, process: process, .gossip(.ended(dial.id, .written))), in: randomDelay())
+            if isLost(oneIn: streamLossOneIn) { return }
+            let again = GossipEvent.received(.accepted(number), dial.message)
+            repeatLater(.input(node: target, process: nodes[target].process, .gossip(again)))
         }
         turn(target, [.gossip(Self.read(dial.bytes, .accepting(label: []), .accepted(number)))])
     }
@@ -458,6 +472,6 @@ struct ClusterScene {
         }
     }
 
-    /// The broken invariants of all nodes.
-    var faults: [String] { Array(Set(nodes.flatMap(\.faults))).sorted() }
+    /// The failed checks of all nodes.
+    var faults: [String] { Array(Set(nodes.flatMap(\.check.faults))).sorted() }
 }

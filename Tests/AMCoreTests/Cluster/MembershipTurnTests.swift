@@ -93,7 +93,7 @@ import Testing
         #expect(scene.nodes[0].hasLeftAt != nil && scene.faults == [])
 
         var alone = EngineScene(.simple())
-        let turn = alone.value.turn([.stop], at: alone.now)
+        let turn = alone.step([.stop])
         let isGone = turn.effects.contains { if case .hasLeft = $0 { true } else { false } }
         alone.turn([.wake])
         #expect(isGone)

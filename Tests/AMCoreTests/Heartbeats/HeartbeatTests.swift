@@ -203,7 +203,7 @@ struct HeartbeatTests {
     @Test func `a beat is answered when it is on disk`() throws {
         var scene = Self.scene(try Self.job())
         let written = scene.value.counters.turns
-        let turn = scene.value.turn([.beat("job", scene.request())], at: scene.now, durableUpTo: written)
+        let turn = scene.step([.beat("job", scene.request())], durableUpTo: written)
         #expect(turn.effects.isEmpty)
         scene.turn([])
         #expect(Array(scene.replies.values) == [.done])

@@ -1,5 +1,6 @@
 import AMBytes
 import AMCore
+import AMEngineTesting
 import AMGossip
 import AMTesting
 import AMText
@@ -25,6 +26,14 @@ struct SharingNetwork {
         /// How long a commit takes, in milliseconds.
         var commitDelay: Int64 = 2
         var durableUpTo: UInt64 = 0
+        var check = EngineCheck()
+
+        mutating func turn(_ inputs: [Input], at moment: Now) -> Turn {
+            let turn = value.turn(inputs, at: moment, durableUpTo: durableUpTo)
+            for change in turn.changes { disk.apply(change) }
+            check.verify(value, disk, after: turn)
+            return turn
+        }
     }
 
     /// A notification, when it was sent and by which node.
@@ -241,9 +250,8 @@ struct SharingNetwork {
     }
 
     private mutating func turn(_ node: Int, _ inputs: [Input]) {
-        let turn = nodes[node].value.turn(
-            inputs, at: moment(node), durableUpTo: nodes[node].durableUpTo)
-        for change in turn.changes { nodes[node].disk.apply(change) }
+        let moment = moment(node)
+        let turn = nodes[node].turn(inputs, at: moment)
         if let id = turn.installation { nodes[node].options.installation = id }
         nodes[node].wakes += 1
         if let wake = turn.wakeAt {

@@ -25,8 +25,7 @@ import Testing
 
     /// The effects that a turn releases while the disk writes nothing.
     private static func leaving(_ scene: inout EngineScene, _ inputs: Input...) -> [String] {
-        let turn = scene.value.turn(inputs, at: scene.now, durableUpTo: 0)
-        for change in turn.changes { scene.disk.apply(change) }
+        let turn = scene.step(inputs, durableUpTo: 0)
         return turn.effects.compactMap { effect in
             switch effect {
             case .reply(let id, _): "answer \(id.number)"
@@ -123,8 +122,9 @@ import Testing
         scene.respond = { _ in .failed(text: "503", retry: true, reason: .serverError) }
         scene.post(["alertname": "A"], until: 240)
         scene.advance(to: 1)
-        scene.disk = JournalContents()
+        // Each commit would change `aliveAt`.
+        let before = scene.disk
         scene.advance(to: 30)
-        #expect(scene.notifications.count > 5 && scene.disk == JournalContents())
+        #expect(scene.notifications.count > 5 && scene.disk == before)
     }
 }

@@ -1,4 +1,5 @@
 import AMCore
+import AMEngineTesting
 import AMTesting
 import AMText
 
@@ -17,6 +18,7 @@ struct EngineScene {
     var cancelled: [DeliveryID] = []
     /// The result of sending a notification, or nil if the attempt hangs.
     var respond: (Notification) -> DeliveryOutcome.Result? = { _ in .delivered(keep: nil) }
+    private var check = EngineCheck()
     private var nextRequest: UInt64 = 1
     private var wakeAt: SteadyTime?
     private let start: Now
@@ -58,9 +60,16 @@ struct EngineScene {
         turn([.alerts(intake, request())])
     }
 
-    mutating func turn(_ inputs: [Input]) {
-        let turn = value.turn(inputs, at: now)
+    /// Runs and checks one turn, and writes its changes. Its effects are left to the caller.
+    mutating func step(_ inputs: [Input], durableUpTo: UInt64 = .max) -> Turn {
+        let turn = value.turn(inputs, at: now, durableUpTo: durableUpTo)
         for change in turn.changes { disk.apply(change) }
+        check.verify(value, disk, after: turn)
+        return turn
+    }
+
+    mutating func turn(_ inputs: [Input]) {
+        let turn = step(inputs)
         wakeAt = turn.wakeAt
         events += turn.events.flatMap(\.events)
         spans += turn.spans

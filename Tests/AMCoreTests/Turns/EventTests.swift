@@ -108,9 +108,8 @@ import Testing
         let draft = SilenceDraft(
             matchers: [.init(name: "a", value: "b", op: .equal)], startsAt: scene.wall(0),
             endsAt: scene.wall(9))
-        let first = scene.value.turn(
-            [.setSilence(draft, RequestID(number: 1))], at: scene.now, durableUpTo: 0)
-        let second = scene.value.turn([], at: scene.now, durableUpTo: first.number)
+        let first = scene.step([.setSilence(draft, RequestID(number: 1))], durableUpTo: 0)
+        let second = scene.step([], durableUpTo: first.number)
         #expect(
             first.events.isEmpty && second.events.flatMap(\.events).map(Self.summary) == ["silence created"])
     }

@@ -1,6 +1,7 @@
 import AMBytes
 import AMConfig
 import AMCore
+import AMEngineTesting
 import AMNotify
 import AMTesting
 import AMText
@@ -14,6 +15,8 @@ struct ReplayCase {
     let network: ReplayNetwork
     private(set) var value: Alertmanager
     private(set) var logs: [LogLine] = []
+    private var disk = JournalContents()
+    private var check = EngineCheck()
     private var now: Now
     private var wakeAt: SteadyTime?
     private var integrations: [String: any Integration] = [:]
@@ -150,6 +153,8 @@ struct ReplayCase {
 
     private mutating func turn(_ inputs: [Input]) async {
         let turn = value.turn(inputs, at: now)
+        for change in turn.changes { disk.apply(change) }
+        check.verify(value, disk, after: turn)
         wakeAt = turn.wakeAt
         for effect in turn.effects {
             switch effect {
