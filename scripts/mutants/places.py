@@ -16,7 +16,7 @@ EXPRESSION_START = re.compile(
 )
 KEYWORDS = (
     r"if|guard|else|for|while|switch|case|default|let|var|return|throw|break|continue|func|init|do|defer|"
-    r"repeat|catch|precondition\w*|assert\w*|fatalError|yield|get|set|self\.init"
+    r"repeat|catch|precondition\w*|assert\w*|fatalError|yield|get|set|_read|_modify|self\.init"
 )
 STATEMENT_START = re.compile(rf"(?:^ {{8,}}|\{{ )(?=[a-z_(])(?!(?:{KEYWORDS})\b)", re.MULTILINE)
 
@@ -86,7 +86,7 @@ def operands(code: Code) -> Iterator[Edit]:
     for match in EXPRESSION_START.finditer(code.text):
         start, end = match.end(), code.expression_end(match.end())
         top = code.top_level(start, end)
-        is_statement = re.search(r" = |\b(if|guard|else|let|var|return|in|for|while)\b", top)
+        is_statement = re.search(r" = |\b(if|guard|else|let|var|return|in|for|while|case)\b", top)
         if re.search(r"&&|\|\|", top) and not is_statement:
             yield from booleans(code, start, end, [])
 
@@ -96,6 +96,16 @@ def extremes(code: Code) -> Iterator[Edit]:
         *_, close = code.outside_brackets(match.end())
         if len(code.split(match.end(), close, ",")) == 2:
             yield Edit(match.start(), close + 1, "min-max", f"mutant({{id}}, {match[1]}: ", "")
+
+
+def has_no_value(head: str, following: str) -> bool:
+    """Whether the block after the head is the body of a statement, and not of a closure or an expression."""
+    # A closure in the statement's condition is inside a further bracket.
+    if sum(map(head.count, "([{")) - sum(map(head.count, ")]}")) > 1:
+        return False
+    if head.startswith("if "):
+        return not following.startswith("} else")
+    return head.startswith(("for ", "while ", "defer "))
 
 
 def statements(code: Code) -> Iterator[Edit]:
@@ -119,10 +129,7 @@ def statements(code: Code) -> Iterator[Edit]:
             continue
         # The only expression of a block may be its value.
         is_alone = previous.endswith(("{", ":", " in")) and re.match(r"\}|case |default:", following)
-        has_no_value = heads[0].startswith(("for ", "while ", "defer ")) or (
-            heads[0].startswith("if ") and not following.startswith("} else")
-        )
-        if assigns or not is_alone or has_no_value:
+        if assigns or not is_alone or has_no_value(heads[0], following):
             yield Edit(start, end, "skip", "if mutantKeeps({id}) { ", " }")
 
 

@@ -32,7 +32,7 @@ class Baseline(NamedTuple):
     @property
     def limit(self) -> float:
         """The CPU seconds after which a run counts as hanging."""
-        return 1 + 6 * self.seconds
+        return 0.3 + 6 * self.seconds
 
 
 class Search:
