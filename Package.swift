@@ -23,9 +23,12 @@ let chosen = Context.environment["AM_TESTS"]?.split(separator: ",").map(String.i
 let fuzzing = Context.environment["AM_FUZZ"] == "1"
 let sanitized: [SwiftSetting] = fuzzing ? [.unsafeFlags(["-sanitize=fuzzer,address"])] : []
 
+/// `make mutants` runs each test many times, so its debug build optimizes all but the tests.
+let optimized: [SwiftSetting] = Context.environment["AM_MUTANTS"] == "1" ? [.unsafeFlags(["-O"])] : []
+
 /// A module with exactly the dependencies that it may have.
 func module(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, swiftSettings: strict + sanitized)
+    .target(name: name, dependencies: dependencies, swiftSettings: strict + sanitized + optimized)
 }
 
 /// The tests of a module.
@@ -80,7 +83,7 @@ let valueModules: [Target] = [
 
     .target(
         name: "AMSimulation", dependencies: ["AMCore", "AMGossip", "AMText", "AMBytes"],
-        path: "Tests/AMSimulation", swiftSettings: strict),
+        path: "Tests/AMSimulation", swiftSettings: strict + optimized),
     .executableTarget(
         name: "amsim", dependencies: ["AMSimulation", "AMText"], path: "Tests/amsim",
         swiftSettings: strict),
@@ -90,7 +93,7 @@ let valueModules: [Target] = [
         swiftSettings: strict),
     .target(
         name: "AMEngineTesting", dependencies: ["AMCore", "AMText"], path: "Tests/EngineSupport",
-        swiftSettings: strict),
+        swiftSettings: strict + optimized),
     tests("AMBytesTests", ["AMBytes"]),
     tests("AMTextTests", ["AMText"]),
     tests("AMTemplateTests", ["AMTemplate", "AMText"]),

@@ -21,7 +21,7 @@ from programs import Case, Worker
 ROUNDS = (0.004, 0.015, 0.06, 0.25, 1.0, float("inf"))
 # A full batch has one mutant for each such part of the case's time, and at least MIN_FULL_BATCH.
 SECONDS_PER_MUTANT = 0.002
-MIN_FULL_BATCH = 12
+MIN_FULL_BATCH = 24
 
 
 class Baseline(NamedTuple):

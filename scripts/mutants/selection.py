@@ -24,7 +24,7 @@ Selection = dict[str, set[int] | None]
 def is_mutable(path: str) -> bool:
     """Invariants only check the other code, so a fault in them changes no behavior."""
     name = Path(path).name
-    is_check = "Invariants" in name or name == "Precondition.swift"
+    is_check = "/Invariants/" in path or name == "Precondition.swift"
     return (
         path.startswith(tuple(f"{module}/" for module in MODULES))
         and name.endswith(".swift")

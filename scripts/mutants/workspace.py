@@ -99,7 +99,7 @@ class Workspace:
         done = subprocess.run(
             ["scripts/swift.sh", "debug", "build", "--build-tests"],
             cwd=self.package,
-            env=os.environ | variables | {"AM_WARNINGS_AS_ERRORS": "0"},
+            env=os.environ | variables | {"AM_MUTANTS": "1", "AM_WARNINGS_AS_ERRORS": "0"},
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
