@@ -125,7 +125,7 @@ extension Alertmanager {
 
     /// Receives an alert that is already in the table.
     private mutating func receiveAgain(_ posted: PostedAlert, _ batch: AlertBatch, _ slot: AlertSlot) {
-        let old = tables.alerts[slot].times
+        let old = tables.alerts.times(of: slot)
         // An alert accepted later counts as the later one, even if the clocks of the threads that read them
         // disagree.
         var received = posted.times
@@ -166,7 +166,7 @@ extension Alertmanager {
     /// fires again, or if that group has yet to send its resolved notification.
     /// - Returns: Whether the alert rejoined a group.
     mutating func setTimes(_ slot: AlertSlot, _ times: AlertTimes) -> Bool {
-        let old = tables.alerts[slot].times
+        let old = tables.alerts.times(of: slot)
         let (wasResolved, isResolved) = (old.isResolved(at: now.wall), times.isResolved(at: now.wall))
         if wasResolved || isResolved { events?.alertWillChange(slot, to: times, tables, at: now.wall) }
         tables.alerts[slot].times = times
