@@ -17,7 +17,7 @@ struct DiskComparison: Sendable {
         var whole = JournalContents()
         for change in engine.wholeState() { whole.apply(change) }
         var faults: [String] = []
-        Self.compare("alert", disk.alerts, whole.alerts, &faults) { Self.matches($0, $1, engine) }
+        Self.compare("alert", disk.alerts, whole.alerts, &faults) { Self.matches($0, $1, disk, engine) }
         Self.compare("group", disk.groups, whole.groups, &faults) { matches($0, $1) }
         Self.compare("silence", disk.silences, whole.silences, &faults)
         Self.compare("log entry", disk.logEntries, whole.logEntries, &faults)
@@ -50,14 +50,18 @@ struct DiskComparison: Sendable {
         }
     }
 
-    private static func matches(_ stored: AlertRow, _ wanted: AlertRow, _ engine: Alertmanager) -> Bool {
+    private static func matches(
+        _ stored: AlertRow, _ wanted: AlertRow, _ disk: JournalContents, _ engine: Alertmanager
+    ) -> Bool {
+        var row: AlertRow = stored
+        // A reload drops the groups of removed routes without rewriting their alerts.
+        if engine.generation > 0 { row.groups.removeAll { disk.groups[$0] == nil } }
         if engine.awaitsLateWrites {
-            return stored.body.fingerprint == wanted.body.fingerprint && stored.groups == wanted.groups
+            return row.body.fingerprint == wanted.body.fingerprint && row.groups == wanted.groups
         }
         // A peer's copy of the same update changes only `updatedAt`, and is not written.
-        var row: AlertRow = stored
-        row.times.updatedAt = wanted.times.updatedAt
-        return engine.options.cluster?.sharesAlerts == true && row == wanted
+        if engine.options.cluster?.sharesAlerts == true { row.times.updatedAt = wanted.times.updatedAt }
+        return row == wanted
     }
 
     private func matches(_ stored: GroupRow, _ wanted: GroupRow) -> Bool {
