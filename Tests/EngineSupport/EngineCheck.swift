@@ -16,6 +16,9 @@ package struct EngineCheck: Sendable {
     /// all turns, and a check takes about as long as one of them. It is prime, so that it does not fall in step
     /// with the timers.
     private static let quietTurnsPerCheck: UInt64 = 17
+    /// Long scenes mostly repeat their turns. So after this many turns of a process, the disk is compared in only
+    /// one turn of three, which still finds a row that stays unwritten.
+    private static let turnsWithEachComparison: UInt64 = 30
 
     /// - Parameter checksQuietTurns: Whether the invariants are checked after every turn while there are few
     ///   alerts. That suits scenes about the membership, which changes in quiet turns.
@@ -30,7 +33,10 @@ package struct EngineCheck: Sendable {
         guard isDue || checksQuietTurns else { return }
         let isSmall: Bool = engine.rowCount < Self.maxRows
         if isSmall || checksQuietTurns && engine.tableSizes.alerts < 20 { faults = engine.brokenInvariants() }
-        if isSmall, isDue, engine.journalFailure == nil { faults += comparison.differences(disk, engine) }
+        let comparesDisk: Bool = turn.number <= Self.turnsWithEachComparison || turn.number.isMultiple(of: 3)
+        if isSmall, isDue, comparesDisk, engine.journalFailure == nil {
+            faults += comparison.differences(disk, engine)
+        }
         for fault in faults { Issue.record("after turn \(turn.number): \(fault)") }
     }
 }
