@@ -5,7 +5,7 @@ internal import AMText
 /// selected by `Switch`. The features share the nodes and the senders. `ReceiverChecks` checks all
 /// notifications, and each feature checks the timing of its own.
 package struct OnCallRun {
-    private let site: Site
+    let site: Site
     private let features: [any Feature]
 
     /// Creates a run.
@@ -20,7 +20,10 @@ package struct OnCallRun {
         mutateDraft: @escaping (inout SilenceDraft) -> Void = { _ in }
     ) {
         let plan = TroublePlan(seed: seed, nodes: nodes, switches ?? Switch.draw(seed: seed))
-        let names = Switch.features.filter(plan.switches.contains) + (plan.hasResolveGrace ? [.grace] : [])
+        var names = Switch.features.filter(plan.switches.contains) + (plan.hasResolveGrace ? [.grace] : [])
+        if plan.switches.contains(.refires), plan.troubles.contains(where: { $0.kind == .restart }) {
+            names.append(.refires)
+        }
         let features = names.map { Self.feature($0, plan, seed) }
         var configurations = (0...plan.configurations.count).map {
             Self.settings(features, $0, mutateSettings)
@@ -82,6 +85,7 @@ package struct OnCallRun {
         case .help: HelpFeature(plan, random: random)
         case .jobs: JobsFeature(plan, random: random)
         case .grace: GraceFeature(plan, random: random)
+        case .refires: RefiresFeature(plan, random: random)
         case .storm: StormFeature(plan, random: random)
         default: PlainFeature(plan, random: random)
         }

@@ -86,6 +86,8 @@ package enum Switch: String, Sendable, CaseIterable {
     case standIns
     /// With `rollouts` and shared alerts, the nodes have a resolve grace, and alerts expire (`GraceFeature`).
     case grace
+    /// Alerts resolve just before each restart, and fire again soon after it (`RefiresFeature`).
+    case refires
 
     package static let features: [Switch] = [
         .plain, .teams, .mutes, .paging, .overrides, .heartbeats, .storm, .calls, .jobs, .help,
