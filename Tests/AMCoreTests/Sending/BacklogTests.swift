@@ -62,6 +62,14 @@ import Testing
         #expect(scene.notifications.last?.notification.alerts.count == 2)
     }
 
+    @Test func `a few attempts that end do not prolong the wait`() {
+        var scene = Self.scene()
+        scene.advance(to: 1.5)
+        Self.deliver(0..<1, in: &scene)
+        scene.advance(to: 2)
+        #expect(Self.names(scene) == Self.all)
+    }
+
     @Test func `a wait does not move the next flush`() {
         var scene = Self.scene(.simple(interval: 60, repeatAfter: 30))
         scene.advance(to: 2)

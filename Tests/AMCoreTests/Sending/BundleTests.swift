@@ -135,6 +135,8 @@ struct BundleTests {
         var scene = EngineScene(.telephone(), options: options)
         for name in ["A", "B", "C"] { scene.fire(name, at: 0) }
         #expect(scene.calls(until: 200) == ["10 +A+B", "130 +C"])
+        // A call for one group is no bundle.
+        #expect(scene.disk.logEntries.keys.count { $0.receiver == "bundle" } == 1)
     }
 
     @Test func `resolved groups share a message too, which has the text of one that fires`() {

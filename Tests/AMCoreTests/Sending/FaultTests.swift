@@ -42,6 +42,36 @@ struct FaultTests {
         #expect(Self.steps(&scene) == ["130 +N0", "130 +N1"])
     }
 
+    @Test func `in a queue that is too fast, each page has its own two minutes`() {
+        var scene = Self.scene(pause: 1, groups: 1)
+        Self.throttle(&scene, takingOneIn: .max)
+        scene.fire("N1", at: 35)
+        scene.fire("N2", at: 175)
+        #expect(Self.steps(&scene, until: 310) == ["130 +N0", "165 +N1", "305 +N2"])
+    }
+
+    /// N0 is rejected from 10 on, and another message is accepted after about a minute.
+    @Test(arguments: [0, 1] as [Int64], [false, true])
+    func `a message that the service accepts from any node restarts the two minutes`(
+        pause: Int64, isOfPeer: Bool
+    ) {
+        var scene = Self.scene(pause: pause, groups: 1)
+        scene.respond = { $0.receiver == "team" && $0.names == "+N0" ? .tooFast : .delivered(keep: nil) }
+        if !isOfPeer { scene.fire("B", at: 50) }
+        scene.advance(to: 60)
+        if isOfPeer { scene.turn([.log(scene.entry(at: 59, firing: "B", group: "other"))]) }
+        #expect(Self.steps(&scene, until: 175) == [])
+        #expect(Self.steps(&scene, until: 240).count == 1)
+    }
+
+    @Test func `a peer's message from before the first rejection does not restart the two minutes`() {
+        var scene = Self.scene(pause: 1, groups: 1)
+        Self.throttle(&scene, takingOneIn: .max)
+        scene.advance(to: 60)
+        scene.turn([.log(scene.entry(at: 5, firing: "B", group: "other"))])
+        #expect(Self.steps(&scene, until: 175) == ["130 +N0"])
+    }
+
     /// The retry begins at 109. Its flush ends at 110, and the next one succeeds.
     @Test func `too fast is no failure if the flush ends during a retry`() throws {
         var scene = Self.scene(pause: 0, groups: 1)

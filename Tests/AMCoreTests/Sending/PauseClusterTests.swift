@@ -12,6 +12,46 @@ struct PauseClusterTests {
         return scene
     }
 
+    /// The peer has logged an entry at 5, and an older one arrives after it.
+    @Test(
+        arguments: [("X", "", false, 25), ("", "X", true, 25), ("", "X", false, 10), ("", "", true, 10)],
+        [false, true])
+    func `the pause counts from the last message of any node, and not from a mere log entry`(
+        peer: (firing: String, resolved: String, sendResolved: Bool, nextAt: Int), restarts: Bool
+    ) {
+        var scene = EngineScene(.paced { $0.sendResolved = peer.sendResolved }, firing: "A")
+        scene.advance(to: 5)
+        scene.turn([.log(scene.entry(at: 5, firing: peer.firing, resolved: peer.resolved, group: "new"))])
+        scene.turn([.log(scene.entry(at: -50, firing: "Y", group: "old"))])
+        if restarts { scene.restart() }
+        #expect(scene.attempts(until: 50) == ["\(peer.nextAt) +A"])
+    }
+
+    /// The peer pages for B, resolves it, and then resolves another alert of that group.
+    @Test func `a page that a peer has sent leaves the queue, and is not missed`() {
+        var scene = EngineScene(.paced(100) { $0.notifyMissed = true }, firing: "A", "B")
+        let group = #"{}:{alertname="B"}"#
+        scene.advance(to: 15)
+        scene.turn([.log(scene.entry(at: 15, firing: "B", group: group))])
+        #expect(scene.value.view().waitingCounts.map(\.count) == [0])
+        scene.resolve("B", at: 20)
+        for (second, name) in [(30.0, "B"), (90, "X")] {
+            scene.advance(to: second)
+            scene.turn([.log(scene.entry(at: second, resolved: name, group: group))])
+        }
+        #expect(scene.attempts(until: 250) == ["10 +A"])
+    }
+
+    @Test func `a node without peers waits for none after a restart`() {
+        var scene = ClusterScene(.paced(30), count: 1)
+        scene.run(to: 20)
+        for name in ["A", "B"] { scene.post(["alertname": name], until: 9_000, to: [0]) }
+        scene.run(to: 35)
+        scene.restart(0)
+        scene.run(to: 65)
+        #expect(scene.sent == ["30 a +A -", "60 a +B -"])
+    }
+
     @Test(.long) func `the peers keep still while one node works through the queue`() {
         var scene = Self.scene()
         scene.run(to: 100)

@@ -34,6 +34,50 @@ struct PauseEscalationTests {
         #expect(Self.steps(&scene) == ["A", "B", "C", "D", "E"].map { "\(second) +\($0)" })
     }
 
+    @Test func `a page that enters a dead queue has failed at once`() {
+        var scene = EngineScene(Self.fallback, firing: "A")
+        scene.respond = { $0.receiver == "team" ? .outage : .delivered(keep: nil) }
+        scene.fire("B", at: 17)
+        #expect(Self.steps(&scene) == ["50 +A", "67 +B"])
+    }
+
+    /// The service goes down at 110, when each group has a second alert. That of B resolves before its turn.
+    @Test func `a page that is no longer needed has not failed with its queue`() {
+        let settings = Settings.paced(steps: [.to("backup", after: 60, if: .failed)]) {
+            $0.sendResolved = false
+        }
+        var scene = EngineScene(settings, firing: "A", "B")
+        scene.advance(to: 50)
+        scene.post(["alertname": "A", "i": "2"], until: 9_000)
+        scene.post(["alertname": "B", "i": "2"], until: 112)
+        scene.respond = { _ in .outage }
+        scene.advance(to: 112)
+        scene.respond = { _ in .delivered(keep: nil) }
+        #expect(Self.steps(&scene) == [])
+    }
+
+    /// A is retried every 15 seconds, and flushed again at 110. B enters the queue at 111.
+    @Test(arguments: [(false, "115 +B"), (true, "115 +A+A")])
+    func `a page that keeps failing stays failed after a flush, and only a new alert makes it urgent`(
+        hasNewAlert: Bool, next: String
+    ) {
+        var scene = EngineScene(.paced(steps: [.to("backup", after: 150, if: .failed)]), firing: "A")
+        scene.respond = { $0.receiver == "team" && $0.names != "+B" ? .outage : .delivered(keep: nil) }
+        scene.fire("B", at: 101)
+        if hasNewAlert { scene.post(["alertname": "A", "i": "2"], until: 9_000) }
+        #expect(scene.attempts(until: 115).last == next)
+        #expect(scene.attempts(until: 200, of: "backup/webhook[0]").map { $0.prefix(6) } == ["160 +A"])
+    }
+
+    /// Both pages count as failed at 130. The first is accepted at 160, and the second waits until 230.
+    @Test func `a rate limit that ends cancels the steps of the pages that still wait`() {
+        var scene = EngineScene(.paced(70, steps: [.to("backup", after: 60, if: .failed)]), firing: "A", "B")
+        scene.respond = { _ in .tooFast }
+        scene.advance(to: 135)
+        scene.respond = { _ in .delivered(keep: nil) }
+        #expect(Self.steps(&scene) == [])
+    }
+
     @Test(arguments: [true, false]) func `a message that alone fails escalates alone`(retry: Bool) {
         var scene = EngineScene(Self.fallback, firing: "A", "B")
         scene.respond = {

@@ -114,7 +114,9 @@ struct PauseTests {
         #expect(scene.attempts(until: 300) == ["10 +A", "30 +B", "50 -C"])
     }
 
-    @Test(arguments: [(30, ["40 +B", "70 +C"]), (0, ["15 +B", "15 +C"])] as [(Int64, [String])])
+    @Test(
+        arguments: [(30, ["40 +B", "70 +C"]), (7, ["17 +B", "24 +C"]), (0, ["15 +B", "15 +C"])]
+            as [(Int64, [String])])
     func `a reload keeps the order, or sends at once`(pause: Int64, expected: [String]) {
         var scene = EngineScene(.paced(), firing: "A", "B", "C")
         scene.advance(to: 15)
@@ -129,6 +131,96 @@ struct PauseTests {
         settings.route.groupBy = .names([])
         scene.turn([.reload(settings, generation: 1)])
         #expect(scene.attempts(until: 300) == ["10 +A", "30 +A+B+C"])
+    }
+
+    /// `team` has two webhooks, with these pauses and destinations.
+    private static func twoHooks(_ pauses: [Int64], to destinations: [UInt64]) -> Settings {
+        var settings = Settings.paced()
+        settings.receivers[0].integrations = (0..<2).map { index in
+            var hook = settings.receivers[0].integrations[0]
+            (hook.index, hook.pause, hook.destination) = (index, .seconds(pauses[index]), destinations[index])
+            return hook
+        }
+        return settings
+    }
+
+    @Test func `the queues of one receiver do not disturb each other`() {
+        var scene = EngineScene(Self.twoHooks([20, 30], to: [1, 2]), firing: "A", "B", "C")
+        #expect(scene.attempts(until: 100) == ["10 +A", "30 +B", "50 +C"])
+        #expect(scene.attempts(until: 100, of: "team/webhook[1]") == ["10 +A", "40 +B", "70 +C"])
+    }
+
+    @Test func `a reload that joins two queues loses nothing, and the longer pause applies`() {
+        var scene = EngineScene(Self.twoHooks([20, 10], to: [1, 2]), firing: "A", "B", "C")
+        scene.advance(to: 15)
+        scene.turn([.reload(Self.twoHooks([20, 10], to: [1, 1]), generation: 1)])
+        #expect(scene.attempts(until: 100) == ["10 +A", "30 +B", "50 +C"])
+        #expect(scene.attempts(until: 100, of: "team/webhook[1]") == ["10 +A", "70 +B", "90 +C"])
+    }
+
+    /// The queue is due at 30, after the move or during it. The hanging email keeps the emptied group alive.
+    @Test(arguments: [15, 29.99])
+    func `alerts that a reload moves away are not sent by their former queue, and do not block it`(
+        second: Double
+    ) throws {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.limits.slice = 1
+        var scene = EngineScene(.paced().withMail, options: options)
+        scene.respond = { $0.integration.kind == "email" ? nil : .delivered(keep: nil) }
+        for (i, name) in "ABBBBC".enumerated() {
+            scene.post(["alertname": "\(name)", "i": "\(i)"], until: 900)
+        }
+        scene.advance(to: second)
+        var (settings, child) = (scene.value.settings, scene.value.settings.route)
+        child.receiver = "backup"
+        child.matchers = [try Matcher(name: "alertname", op: .equal, value: "B")]
+        settings.route.children = [child]
+        scene.turn([.reload(settings, generation: 1)])
+        #expect(scene.attempts(until: 35).map { $0.dropFirst(3) } == ["+A", "+C"])
+    }
+
+    @Test func `a group that is due together with the queue does not overtake it`() {
+        var scene = EngineScene(.paced(), firing: "A", "B")
+        scene.fire("C", at: 19)
+        scene.standStill(for: 26)
+        #expect(scene.attempts(until: 100) == ["10 +A", "45 +B", "65 +C"])
+    }
+
+    @Test func `a page that replaces a waiting notice is urgent`() {
+        var scene = EngineScene(.paced(100) { $0.notifyAcknowledged = true }, firing: "A")
+        scene.acknowledge("A", 20...60)
+        scene.fire("B", at: 65)
+        #expect(scene.attempts(until: 220) == ["10 +A", "110 +A", "210 +B"])
+    }
+
+    @Test func `the failure of an earlier attempt does not shorten the wait that the service asks for`() {
+        var scene = EngineScene(.paced(5), firing: "A", "B")
+        scene.respond = { _ in nil }
+        scene.advance(to: 16)
+        let ids = scene.notifications.map(\.notification.id)
+        scene.turn([
+            .delivered(DeliveryOutcome(id: ids[1], result: .tooFast, seconds: 1, retryAfter: .seconds(50))),
+            .delivered(DeliveryOutcome(id: ids[0], result: .outage, seconds: 6)),
+        ])
+        #expect(scene.attempts(until: 70) == ["10 +A", "15 +B", "66 +B"])
+    }
+
+    @Test(arguments: [false, true])
+    func `a failed page that a silence takes out of the queue is reported only with notify_missed`(
+        notifyMissed: Bool
+    ) {
+        var scene = EngineScene(.paced { $0.notifyMissed = notifyMissed }, firing: "A")
+        scene.failOnce("A")
+        scene.set(SilenceDraft("A", 20...150), at: 20)
+        scene.resolve("A", at: 160)
+        #expect(scene.attempts(until: 300).dropFirst() == (notifyMissed ? ["210 -A"] : []))
+    }
+
+    @Test func `a silenced group leaves the queue at its next flush`() {
+        var scene = EngineScene(.paced(400), firing: "A", "B", "C")
+        scene.set(SilenceDraft("B", 20...900), at: 20)
+        scene.advance(to: 110)
+        #expect(scene.value.view().waitingCounts.map(\.count) == [1])
     }
 
     @Test func `readers see the positions`() {
