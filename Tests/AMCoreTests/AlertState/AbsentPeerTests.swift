@@ -42,6 +42,18 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1"])
     }
 
+    /// The group is flushed at 85, 105 and 125.
+    @Test func `an alert that expires while a peer is missing fires for 30 more seconds`() {
+        var network = Self.nodes()
+        network.post("A", to: 0, from: 20, until: 80)
+        network.run(to: 50)
+        network.kill(2)
+        network.run(to: 110)
+        #expect(network.summaries == ["+1 -0"])
+        network.run(to: 130)
+        #expect(network.summaries == ["+1 -0", "+0 -1"])
+    }
+
     /// Only bravo, which shares no alerts, gets the resolution. Delta joins after alpha has read it in
     /// bravo's log.
     @Test(.long, arguments: [80.0, 120, 300])

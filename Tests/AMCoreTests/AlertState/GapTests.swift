@@ -48,6 +48,15 @@ import Testing
         #expect(scene.pages(until: 400) == ["210 team -A all alerts resolved"])
     }
 
+    @Test func `the first post after a start waits only for group_wait although the clock was set back`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.advance(to: 20)
+        scene.restart()
+        scene.now.wall = scene.wall(-7200)
+        scene.fire("B", at: 30)
+        #expect(scene.attempts(until: 100) == ["10 +A", "40 +A+B"])
+    }
+
     @Test func `an alert that never paged and has expired unheard is not reported as resolved`() {
         var scene = posted()
         scene.stop(during: 5...5000)
@@ -75,6 +84,40 @@ import Testing
         scene.stop(during: 60...300)
         scene.fire("A", at: 400)
         #expect(scene.value.view().alerts[0]?.times.startsAt == scene.wall(400))
+    }
+
+    @Test(arguments: [(-50.0, -50.0), (400, 0)])
+    func `with on-call, a confirmed alert has the earlier startsAt`(postedStart: Double, start: Double) {
+        var scene = posted(.onCall(steps: [.to("backup", after: 9000)]))
+        scene.stop(during: 60...300)
+        scene.advance(to: 400)
+        scene.post(["alertname": "A"], from: postedStart, until: 9000)
+        #expect(scene.value.view().alerts[0]?.times.startsAt == scene.wall(start))
+    }
+
+    /// The node is empty during its second pause, so that gap concerns no alert until A arrives from the peer.
+    @Test func `an alert from before the end of a pause stays unconfirmed over a restart`() throws {
+        var scene = ClusterScene(.simple(wait: 5, interval: 20), count: 2) { _, options in
+            options.cluster?.sharesAlerts = true
+            options.alertGCInterval = .seconds(5)
+            options.limits.resolvedResendWait = .seconds(1)
+        }
+        for (name, start, end) in [("Z", 12.0, 40.0), ("A", 70, 110)] {
+            scene.run(to: start)
+            try #require(scene.nodes[0].value.tableSizes.alerts == 0)
+            scene.pause(0)
+            scene.run(to: start + 5)
+            scene.post(["alertname": name], until: end, to: [1])
+            scene.run(to: start + 15)
+            scene.resume(0)
+            scene.run(to: start + 27)
+            if name == "Z" { scene.post(["alertname": name], from: 17, until: 39, to: [0, 1]) }
+        }
+        scene.kill(1)
+        scene.run(to: 125)
+        scene.restart(0)
+        let view = scene.nodes[0].value.view()
+        #expect(view.alerts[0].map { view.life(of: $0.times, at: scene.wall(125)) } == .unconfirmed)
     }
 
     @Test func `notify_missed reports an alert that has run out during a long stop`() {
@@ -115,6 +158,15 @@ import Testing
         #expect(scene.pages(until: 1000) == ["305 team +A first notification"])
     }
 
+    @Test func `the page of a peer on another route settles an owed one after each gap`() {
+        var scene = posted(.paced(0))
+        scene.stop(during: 5...300)
+        scene.advance(to: 310)
+        scene.post(["alertname": "B"], until: 400)
+        scene.standStill(for: 200, then: [.log(scene.entry(at: 330, firing: "B", group: "other"))])
+        #expect(scene.attempts(until: 600) == ["305 +A"])
+    }
+
     @Test func `an alert that has paged on its former route is not owed a page after a second start`() {
         var scene = posted()
         scene.advance(to: 60)
@@ -123,9 +175,10 @@ import Testing
         #expect(scene.pages(until: 2000) == [])
     }
 
-    @Test func `a stored gap from the future does not hide what a peer has sent`() {
+    @Test(arguments: [(5000.0, 6000.0), (210, 220)])
+    func `a stored gap from the future does not hide what a peer has sent`(begin: Double, end: Double) {
         var scene = posted()
-        scene.disk.gaps = [Gap(begin: scene.wall(5000), end: scene.wall(6000), resolveTimeout: .minutes(5))]
+        scene.disk.gaps = [Gap(begin: scene.wall(begin), end: scene.wall(end), resolveTimeout: .minutes(5))]
         scene.store(scene.entry(at: 200, resolved: "B"))
         scene.stop(during: 5...300)
         #expect(scene.pages(until: 1000) == [])

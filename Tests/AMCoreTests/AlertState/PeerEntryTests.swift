@@ -31,6 +31,32 @@ import Testing
         #expect(scene.lifeOfFirst(at: 520) == .firing)
     }
 
+    /// A peer has shared a post from 199, which has expired at 240.
+    @Test(arguments: [(150.0, Life.unconfirmed), (300, .resolved)])
+    func `an expired post from during the gap yields only to a later resolved notification`(
+        reportedAt: Double, life: Life
+    ) {
+        var scene = EngineScene(.onCall())
+        scene.post(["alertname": "A"], until: 240)
+        scene.stop(during: 60...500)
+        let postedAt = scene.wall(199)
+        scene.disk.alerts[0]?.times.updatedAt = postedAt
+        scene.stop(during: 500...500.5)
+        scene.turn([.log(scene.entry(at: reportedAt, resolved: "A"))])
+        #expect(scene.lifeOfFirst(at: 501) == life)
+        #expect(scene.value.view().alerts[0]?.times.startsAt == scene.wall(0))
+    }
+
+    @Test func `a resolution that a peer has got during the gap does not wait for its sender`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.resolve("A", at: 50)
+        scene.stop(during: 60...300)
+        let repeatedAt = scene.wall(299)
+        scene.disk.alerts[0]?.times.updatedAt = repeatedAt
+        scene.stop(during: 300...300.5)
+        #expect(scene.pages(until: 320) == ["305 team -A all alerts resolved"])
+    }
+
     @Test func `a resolved notification from before the last post resolves nothing`() {
         var scene = EngineScene(.onCall())
         scene.fire("A", at: 120)
@@ -49,12 +75,60 @@ import Testing
         #expect(scene.pages(until: 1000) == ["805 team -A all alerts resolved"])
     }
 
-    @Test func `an entry that expired while all nodes were down is kept for the resolved notification`() {
+    /// The entry expires at 210. The peer has notified only before that, or after this node was back.
+    @Test(arguments: [150.0, 801])
+    func `an entry that expired while all nodes were down is kept for the resolved notification`(
+        notifiedAt: Double
+    ) {
         var scene = EngineScene(.onCall(repeatAfter: 100), firing: "A")
         scene.stop(during: 60...800)
-        scene.turn([.log()])
+        scene.advance(to: 801)
+        scene.turn([.log(scene.entry(at: notifiedAt, firing: "B", group: "other"))])
         scene.resolve("A", at: 801)
         #expect(scene.pages(until: 1000) == ["805 team -A all alerts resolved"])
+    }
+
+    /// The node's entry expires at 210. The peer has resolved A, and its entry for that has expired too. A is
+    /// unconfirmed until about 6,200.
+    @Test func `an entry that expired while a peer was notifying causes no second resolved notification`() {
+        var scene = EngineScene(.onCall(repeatAfter: 100))
+        scene.post(["alertname": "A"], until: 240)
+        scene.stop(during: 60...5000)
+        scene.turn([
+            .log(
+                scene.entry(at: 150, firing: "B", group: "early"),
+                scene.entry(at: 4900, firing: "C", group: "late"))
+        ])
+        scene.stop(during: 5010...5020)
+        #expect(scene.pages(until: 6400) == [])
+    }
+
+    /// B may still fire, and the window lasts from 300 to 435.
+    @Test func `a standstill begins a resend window`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.advance(to: 200)
+        scene.standStill(for: 100, then: [.log(scene.entry(at: 250, firing: "AB"))])
+        scene.resolve("A", at: 301)
+        #expect(scene.pages(until: 600) == ["500 team -A all alerts resolved"])
+    }
+
+    @Test func `a clock that is set back does not prolong the resend window`() {
+        var scene = EngineScene(.onCall())
+        scene.now.wall = scene.wall(-7200)
+        scene.turn([.log(scene.entry(at: -7300, firing: "AB"))])
+        scene.post(["alertname": "A"], from: -7400, until: -7200)
+        #expect(scene.pages(until: 300, after: -1) == ["200 team -A all alerts resolved"])
+    }
+
+    @Test func `a stored gap that ends in the future does not hide a later resolution by a peer`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.advance(to: 20)
+        scene.disk.gaps = [Gap(begin: scene.wall(-10), end: scene.wall(6000), resolveTimeout: .minutes(5))]
+        scene.restart(after: 10)
+        scene.fire("A", at: 40)
+        scene.advance(to: 50)
+        scene.standStill(for: 200, then: [.log(scene.entry(at: 110, resolved: "A"))])
+        #expect(scene.pages(until: 400) == [])
     }
 
     @Test func `a stored resolution that a peer has left open is sent after the resend window`() {

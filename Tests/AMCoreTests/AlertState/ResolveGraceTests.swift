@@ -158,6 +158,42 @@ struct ResolveGraceTests {
         #expect(scene.pages(until: 5_300) == ["5210 team +A first notification"])
     }
 
+    @Test func `the resolved notification of a peer takes no grace from an alert that still fires here`() {
+        var scene = Self.paged()
+        scene.advance(to: 100)
+        scene.turn([.log(scene.entry(at: 100, resolved: "A"))])
+        #expect(scene.lifeOfFirst(at: 300) == .unconfirmed)
+    }
+
+    @Test func `a resolved notification from before the last post ends no grace`() {
+        var scene = EngineScene(.onCall(), options: Self.options())
+        scene.fire("B", at: 0)
+        scene.advance(to: 120)
+        scene.post(["alertname": "A"], until: 125)
+        scene.advance(to: 126)
+        scene.turn([.log(scene.entry(at: 110, firing: "B", resolved: "A"))])
+        #expect(scene.attempts(until: 250) == ["10 +B", "210 +A+B"])
+    }
+
+    @Test func `a gap during the grace owes no page for an alert that was muted when it expired`() {
+        var scene = EngineScene(.onCall(), options: Self.options())
+        scene.set(SilenceDraft("A", 0...70), at: 0)
+        scene.post(["alertname": "A"], until: 50)
+        scene.advance(to: 200)
+        scene.standStill(for: 100)
+        #expect(scene.pages(until: 400, after: 0) == [])
+    }
+
+    @Test func `an alert that was in its grace at a gap is resolved although a later message has listed it`()
+    {
+        var scene = Self.paged(.onCall(), grace: 300)
+        scene.fire("B", at: 20)
+        scene.advance(to: 300)
+        scene.standStill(for: 100)
+        scene.fire("C", at: 420)
+        #expect(scene.attempts(until: 1_700).suffix(2) == ["500 +A+B+C", "1600 -A+B+C"])
+    }
+
     @Test(.long, arguments: [[], [0], [1, 2], [0, 1, 2]], [false, true])
     func `nodes with different graces send no more than nodes without one`(graced: [Int], sharesAlerts: Bool)
     {
@@ -191,6 +227,24 @@ struct ResolveGraceTests {
         #expect(scene.pages(until: 2_000, after: 300) == [expected])
     }
 
+    /// The second node starts at 60. Its resend window ends at 70, and its first grace at 110. Nobody has B.
+    @Test func `a new node waits for no missing alert once a peer has supplied those in their grace`() {
+        func configure(_ options: inout EngineOptions) {
+            options.cluster?.sharesAlerts = true
+            (options.resolveGrace, options.limits.resendWindow) = (.seconds(50), .seconds(10))
+        }
+        let settings = Settings.simple(groupBy: .names([]))
+        var scene = ClusterScene(settings, count: 1) { configure(&$1) }
+        scene.run(to: 60)
+        scene.add(peers: [0], change: configure)
+        scene.run(to: 75)
+        scene.kill(0)
+        scene.turn(1, [.log(EngineScene(settings).entry(at: 74, firing: "AB"))])
+        scene.post(["alertname": "A"], from: 0, until: 75, to: [1])
+        scene.run(to: 105)
+        #expect(scene.notifications.map(\.notification.names) == ["-A"])
+    }
+
     @Test func `an unconfirmed alert can be resolved by hand`() throws {
         var scene = Self.paged()
         scene.advance(to: 500)
@@ -213,6 +267,58 @@ struct ResolveGraceTests {
         #expect(last.count { !$0.isResolved && $0.labels["new"] != nil } == 40)
         #expect(last.count { $0.isResolved } == 40)
         #expect(scene.value.brokenInvariants() == [])
+    }
+
+    @Test func `without a limit on alerts, an alert from a peer ends no grace`() {
+        var scene = ClusterScene(.simple(), count: 2) { _, options in
+            options.cluster?.sharesAlerts = true
+            options.resolveGrace = .seconds(600)
+        }
+        for (second, name, end) in [(15.0, "A", 18.0), (20, "B", 9_000)] {
+            scene.run(to: second)
+            scene.post(["alertname": name], until: end, to: [1])
+        }
+        scene.run(to: 30)
+        #expect(scene.notifications.map(\.notification.names) == ["+A", "+B"])
+    }
+
+    /// After the gap all alerts are unconfirmed. Those without `endsAt` have expired first, but have no grace.
+    @Test func `the limit on alerts ends only graces, the oldest first, and no more than it needs`() {
+        var options = Self.options()
+        options.totalAlertLimit = 20
+        var scene = EngineScene(.onCall(), options: options)
+        for i in 0..<20 {
+            scene.post(["alertname": "A", "i": "\(i)"], until: i < 10 ? nil : 420 - Double(i))
+        }
+        scene.advance(to: 20)
+        scene.standStill(for: 480)
+        for i in 20..<22 { scene.post(["alertname": "A", "i": "\(i)"], until: 9_000) }
+        scene.advance(to: 600)
+        let alerts = scene.notifications.flatMap(\.notification.alerts)
+        #expect(alerts.filter(\.isResolved).map { $0.labels["i"] } == ["18", "19"])
+    }
+
+    /// Each storm expires after five seconds, except the last, which is twice the limit.
+    @Test func `storms that end each other's graces leave the limit on alerts as it was`() {
+        var options = Self.options()
+        options.totalAlertLimit = 10
+        var scene = EngineScene(.simple(), options: options)
+        for i in 0..<10 { scene.post(["alertname": "A", "i": "0 \(i)"], until: 5) }
+        scene.advance(to: 10)
+        // The first post ends the grace of the second alert, which returns at once and is then resolved.
+        for (id, end) in [("new", 15.0), ("0 0", 15), ("0 0", 10)] {
+            scene.post(["alertname": "A", "i": id], until: end)
+        }
+        for (start, count, end) in [(20.0, 10, 25.0), (40, 10, 45), (60, 20, 9_000)] {
+            scene.advance(to: start)
+            for i in 0..<count { scene.post(["alertname": "A", "i": "\(start) \(i)"], until: end) }
+        }
+        scene.advance(to: 62)
+        scene.post(["alertname": "A", "i": "late"], until: 9_000)
+        scene.advance(to: 70)
+        let alerts = scene.notifications.last?.notification.alerts ?? []
+        #expect(alerts.count { !$0.isResolved } == 10 && alerts.count { $0.isResolved } == 10)
+        #expect(scene.value.view().counters.alertLimit.refused == 11)
     }
 
     @Test func `a dead Prometheus still trips the heartbeat of its watchdog`() throws {
