@@ -95,6 +95,27 @@ import Testing
         #expect(scene.disk.alerts.count == scene.value.tableSizes.alerts)
     }
 
+    @Test func `below the limit, a resolved alert stays, so that its repeat is not reported`() {
+        var scene = Self.scene(limit: 100)
+        for (second, id, end) in [(0.0, "0", 900.0), (0, "1", 900), (3, "1", 3), (8, "2", 900), (13, "1", 3)]
+        {
+            scene.advance(to: second)
+            scene.post(["alertname": "A", "i": id], from: 0, until: end)
+        }
+        #expect(scene.attempts(until: 30) == ["1 +A+A", "6 +A-A", "11 +A+A"])
+    }
+
+    @Test func `a name whose storm is over may use the reserve again`() {
+        var scene = Self.scene(limit: 10)
+        for (name, end) in [("A", 3.0), ("B", 900)] {
+            for i in 0..<15 { scene.post(["Site": "x", "alertname": name, "i": "\(i)"], until: end) }
+            scene.advance(to: scene.seconds + 15)
+        }
+        scene.post(["Site": "x", "alertname": "A"], until: 900)
+        scene.advance(to: 32)
+        #expect(scene.sent.last == "31.0 +A - first notification")
+    }
+
     @Test func `a start keeps to a limit that is lower than what is stored`() {
         var scene = Self.stormy()
         scene.start(Self.options(limit: 200))
@@ -161,6 +182,27 @@ import Testing
         for i in 0..<500 { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
         scene.advance(to: 1803)
         #expect(scene.value.tableSizes.alerts == 500 && scene.limit.warnings == [])
+    }
+
+    @Test(arguments: [5, 20])
+    func `the lower limit of a safe start lasts its time, and then the normal one counts all alerts`(
+        posted: Int
+    ) {
+        var options = Self.options(limit: 40)
+        (options.alertsWithinMemory, options.limits.overload.harmlessStateSize) = (40, 8)
+        options.limits.overload.safeTime = .seconds(30)
+        var scene = EngineScene(.simple(interval: 60), options: options)
+        func storm(_ count: Int, at second: Double) -> Int {
+            scene.advance(to: second)
+            for i in 0..<count { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
+            return scene.value.tableSizes.alerts
+        }
+        #expect(storm(40, at: 0) == 40)
+        scene.start(options, shortStarts: 3)
+        #expect([storm(posted, at: 0), storm(posted, at: 15)] == [min(posted, 10), min(posted, 10)])
+        scene.advance(to: 45)
+        #expect(scene.limit.limit == 40)
+        #expect(storm(60, at: 45) == 40)
     }
 
     @Test func `a limit that comes, grows or goes counts the alerts that are there`() {
