@@ -140,7 +140,7 @@ extension Alertmanager {
     /// For example, this node was away for a day. A peer has sent the resolved notification, and the peer's
     /// entry has expired. This node's entry still says "firing", and would cause a second resolved
     /// notification.
-    /// Scene: `a node with an old volume repeats no end that its peer has reported and forgotten`
+    /// Scene: `an entry that expired while a peer was notifying causes no second resolved notification`
     mutating func forgetEntries(outlivedBy others: [LogEntry]) {
         let gapTracker = tables.gapTracker
         let notified = others.filter { gapTracker.wasAway(at: $0.timestamp) }.map {

@@ -22,7 +22,7 @@ struct EndRule: Sendable {
         // Scene: `an end that the sender has posted does not wait for a missing peer`
         if times.isEndedBySender { return true }
         // Otherwise wait for `relayWait`, because a load balancer may have sent the next update to a peer.
-        // Scene: `while a peer cannot be reached, an expired alert gets extra time`
+        // Scene: `an alert that expires while a peer is missing fires for 30 more seconds`
         return decisionTime - times.endsAt >= relayWait
     }
 }
