@@ -39,6 +39,46 @@ struct NotifiedAlertTests {
         }
     }
 
+    @Test func `alerts are ordered by job, then by instance, and then by all labels`() {
+        let ordered: [LabelSet] = [
+            ["alertname": "F", "job": "api", "instance": "b"],
+            ["alertname": "E", "job": "api-gateway-z", "instance": "a"],
+            ["alertname": "D", "job": "database-a", "instance": "host-0001:9100"],
+            ["alertname": "C", "job": "database-a", "instance": "host-0002:9100"],
+            ["alertname": "B", "job": "database-a"], ["alertname": "A", "job": "db"], ["alertname": "A"],
+            ["alertname": "B"],
+        ]
+        var scene = EngineScene(.simple(groupBy: .names([])))
+        for labels in ordered.reversed() { scene.post(labels) }
+        scene.advance(to: 2)
+        #expect(scene.notifications.map { $0.notification.alerts.map(\.labels) } == [ordered])
+    }
+
+    @Test func `a notification says how long grouping may have held back its new alerts`() {
+        var scene = EngineScene(.simple(wait: 2, interval: 7, groupBy: .names([])), firing: "A")
+        scene.fire("B", at: 3)
+        scene.advance(to: 10)
+        #expect(scene.notifications.map(\.notification.groupingDelay) == [.seconds(2), .seconds(7)])
+    }
+
+    @Test func `a resolved alert is not reported as acknowledged`() {
+        var scene = EngineScene(.onCall(), firing: "A", "B")
+        scene.acknowledge("A|B", 20...900)
+        scene.resolve("A", at: 30)
+        scene.advance(to: 120)
+        #expect(scene.notifications.last?.notification.alerts.map(\.acknowledgedBy) == ["", "me"])
+    }
+
+    @Test func `a manual page is reported as timed out only when it has`() {
+        var scene = EngineScene(.simple())
+        scene.post(["alertname": "ManualPage", "__amserver_page__": "1"], until: 3)
+        scene.advance(to: 10)
+        let causes = scene.notifications.flatMap(\.notification.alerts).map {
+            $0.annotations[EndAnnotation.cause]
+        }
+        #expect(causes == [nil, "timed out"])
+    }
+
     @Test func `an alert that waits in a notification is small`() {
         #expect(MemoryLayout<NotifiedAlert>.stride <= 72)
     }

@@ -35,6 +35,43 @@ struct RetryTests {
         #expect(scene.pages(until: 700, after: 70) == [])
     }
 
+    @Test func `a page is not withdrawn when a peer has reported another alert`() {
+        var scene = EngineScene(Self.settings, firing: "A")
+        scene.respond = { _ in Self.outage }
+        scene.resolve("A", at: 35)
+        scene.turn([.log(scene.entry(at: 35, resolved: "B"))])
+        (scene.notifications, scene.respond) = ([], { _ in .delivered(keep: nil) })
+        scene.advance(to: 60)
+        #expect(scene.notifications.map(\.notification.names) == ["+A"])
+    }
+
+    /// The alert expires during a stop, before its first flush.
+    @Test(arguments: [20.1, 9000])
+    func `an owed page is retried although its alert resolves, and loses its mark if it is confirmed`(
+        endsAt: Double
+    ) {
+        var scene = EngineScene(.simple(wait: 10, interval: 300))
+        scene.post(["alertname": "A"], until: 5)
+        scene.respond = { _ in Self.outage }
+        scene.restart(after: 20)
+        scene.advance(to: 20.1)
+        #expect(scene.notifications.last?.notification.alerts.map(\.isUnconfirmed) == [true])
+        (scene.notifications, scene.respond) = ([], { _ in .delivered(keep: nil) })
+        scene.post(["alertname": "A"], from: 0, until: endsAt)
+        scene.advance(to: 40)
+        let page = scene.notifications.first?.notification
+        #expect(page?.names == "+A" && page?.alerts.first?.isUnconfirmed == (endsAt < 9000))
+    }
+
+    @Test func `an alert that fires again while its resolution is in flight pages`() throws {
+        var scene = EngineScene(hangingMail: .slowMail())
+        try scene.answerMail(at: 1)
+        scene.resolve("A", at: 5)
+        scene.fire("A", at: 11)
+        try scene.answerMail(at: 12)
+        #expect(scene.mailAttempts(until: 25) == ["0 +A", "10 -A", "20 +A"])
+    }
+
     @Test func `the resolution of the previous incident withdraws no page`() {
         var scene = EngineScene(Self.settings, firing: "A")
         scene.resolve("A", at: 60)
