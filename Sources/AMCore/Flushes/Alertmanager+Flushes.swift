@@ -59,7 +59,7 @@ extension Alertmanager {
             timers.add(.attemptDeadline(group: running.group, attempt.id), at: running.deadline)
         }
         // If a flush passes on an attempt that it has taken over itself, no flush of the group may ever end.
-        // Scene: `resolved alerts leave the group although an email is always in flight`
+        // Scene: `resolved alerts leave the group although reloads replace each flush before its deadline`
         if running.deliveries.contains(where: \.isOutdated) {
             releaseResolvedAlerts(after: running)
         } else {
