@@ -320,4 +320,154 @@ struct AckLinkTests {
         #expect(scene.held == ["A"])
         #expect(scene.pages(until: 400) == [])
     }
+
+    @Test func `a link shows as acknowledged only while each of its alerts is`() throws {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 900)]), firing: "A", "B")
+        scene.acknowledge("A", 20...900)
+        #expect(try scene.linked().acknowledgements.isEmpty)
+        #expect(try scene.linked().sent.map(\.acknowledgedBy).sorted() == ["", "me"])
+        scene.acknowledge("B", 30...50)
+        #expect(try scene.linked().acknowledgements.count == 2)
+        scene.advance(to: 60)
+        #expect(try scene.linked().acknowledgements.isEmpty)
+        scene.acknowledge("B", 60...900)
+        scene.escalate(at: 70)
+        #expect(try scene.linked().acknowledgements.isEmpty)
+    }
+
+    @Test func `a link says which alerts were new in its message`() throws {
+        var settings = Settings.onCall()
+        settings.ackKeys = .simulated
+        var scene = EngineScene(settings, firing: "A")
+        scene.fire("B", at: 50)
+        scene.advance(to: 120)
+        #expect(try scene.linked(1).sent.filter(\.isNew).map(\.labels) == [["alertname": "B"]])
+    }
+
+    /// With two child routes that take every alert.
+    private static func twoRoutes(_ settings: Settings, second change: (inout Route) -> Void) -> Settings {
+        var (settings, first, second) = (settings, settings.route, settings.route)
+        first.continues = true
+        change(&second)
+        settings.route.children = [first, second]
+        return settings
+    }
+
+    @Test(arguments: [("team", 2, "backup"), ("one", 1, "all")])
+    func `of routes with equal matchers, a link has the alerts and the steps of its receiver`(
+        receiver: String, count: Int, next: String
+    ) throws {
+        let settings = Self.twoRoutes(.onCall(steps: [.to("backup", after: 900)])) {
+            ($0.receiver, $0.escalation, $0.groupInterval) = ("one", [.to("all", after: 900)], .minutes(10))
+        }
+        var scene = Self.scene("web1", settings: settings)
+        scene.advance(to: 20)
+        scene.fire(on: "web2")
+        scene.advance(to: 120)
+        let linked = try scene.linked(
+            try #require(scene.notifications.firstIndex { $0.notification.receiver == receiver }))
+        #expect(linked.labelSets.count == count)
+        #expect(
+            EscalationRequest(linked, by: "me", in: scene.value.view(), at: scene.now.wall).receivers == [
+                next
+            ])
+    }
+
+    @Test func `the link of a call counts each alert once, and describes all its groups`() throws {
+        let phone = Settings.paced(120) { ($0.kind, $0.sender, $0.ackDuration) = ("twilio", 1, .hours(1)) }
+        var settings = Self.twoRoutes(phone) { $0.groupBy = .names([]) }
+        settings.ackKeys = .simulated
+        var scene = EngineScene(settings, firing: "A", "B")
+        scene.acknowledge("A", 20...900)
+        #expect(scene.notifications.map(\.notification.parts.count) == [3])
+        #expect(try scene.linked().labelSets.count == 2)
+        #expect(try scene.linked().acknowledgements.isEmpty)
+        scene.acknowledge("B", 30...900)
+        #expect(try scene.linked().acknowledgements.count == 2)
+        for name in ["A", "B"] { scene.resolve(name, at: 40) }
+        #expect(try scene.linked().absence == .resolved)
+    }
+
+    @Test func `a link escalates its own group before the first flush after a reload`() throws {
+        var settings = Settings.onCall(
+            steps: [.to("backup", after: 900)], route: { $0.groupBy = .names(["host"]) })
+        var scene = Self.scene("web1", "web2", settings: settings)
+        scene.advance(to: 20)
+        (settings.route.receiver, settings.route.groupWait) = ("one", .minutes(10))
+        scene.turn([.reload(settings, generation: 1)])
+        scene.advance(to: 25)
+        for (i, sent) in scene.notifications.enumerated() {
+            let asked = EscalationRequest(
+                try scene.linked(i), by: "me", in: scene.value.view(), at: scene.now.wall)
+            #expect(asked.outcomes.map(\.groupLabels) == [sent.notification.groupLabels])
+        }
+    }
+
+    @Test(arguments: [(0.0, false), (15, true)])
+    func `other alerts leave no doubt that a link's are over, unless a reload may have moved them`(
+        start: Double, reloads: Bool
+    ) throws {
+        let settings = Settings.onCall(route: { $0.groupBy = .names(["alertname"]) })
+        var scene = EngineScene(settings, firing: "A")
+        scene.advance(to: 15)
+        scene.post(["alertname": "B"], from: start, until: 900)
+        scene.resolve("A", at: 20)
+        if reloads { scene.restart() }
+        #expect(try scene.linked().absence == .resolved)
+    }
+
+    @Test func `an unconfirmed message does not cover an old alert that was muted when it was sent`() throws {
+        var scene = Self.scene("web1", "web2")
+        scene.silence(host: "web2", 0...120)
+        scene.advance(to: 50)
+        scene.fire(on: "web3", from: 50)
+        scene.respond = { _ in nil }
+        try scene.press(1, 130...900)
+        #expect(scene.held == ["A web1", "A web3"])
+    }
+
+    /// The first acknowledgement is extended if its matchers fit the new alert.
+    @Test(arguments: [(["web1", "web2"], [3]), (["web1"], [1, 1])])
+    func `a later link adds its new alert, and shortens no acknowledgement`(hosts: [String], lists: [Int])
+        throws
+    {
+        var scene = Self.scene()
+        for host in hosts { scene.fire(on: host) }
+        try scene.press(0, 20...900)
+        scene.fire(on: "web3", from: 20)
+        try scene.press(1, 120...200)
+        #expect(scene.held.count == hosts.count + 1 && scene.lists == lists)
+        scene.advance(to: 210)
+        #expect(scene.held.contains("A web1"))
+    }
+
+    @Test func `a new comment replaces that of the earlier press`() throws {
+        var scene = Self.scene("web1")
+        for (second, comment) in [(20.0, "looking"), (30, "rolling back")] {
+            scene.advance(to: second)
+            let draft = try scene.linked().draft(
+                by: "me", from: scene.now.wall, until: scene.wall(900), comment: comment)
+            scene.set(try #require(draft), at: second)
+        }
+        #expect(scene.disk.silences.values.map(\.comment) == ["rolling back (acknowledged with the link)"])
+    }
+
+    /// An entry of the list has 17 bytes, so some of these limits leave no byte to spare.
+    @Test(arguments: [350, 354, 358, 362, 366])
+    func `full parts fit the size limit, also when a longer name extends them`(size: Int) throws {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.maxSilenceSize = size
+        var scene = EngineScene(.onCall(), options: options)
+        for host in 0..<10 { scene.fire(on: "web\(host)", from: 0.987_654_321) }
+        try scene.press(0, 20.987_654_321...50.987_654_321)
+        let lists = scene.lists
+        try scene.press(0, 30.987_654_321...60.987_654_321)
+        #expect(scene.held.count == 10 && lists.count > 1 && scene.lists == lists)
+        let draft = try scene.linked().draft(
+            by: String(repeating: "n", count: 40), from: scene.now.wall, until: scene.wall(90),
+            sizeLimit: size)
+        scene.set(try #require(draft), at: 31)
+        scene.advance(to: 70)
+        #expect(scene.held.count == 10)
+    }
 }

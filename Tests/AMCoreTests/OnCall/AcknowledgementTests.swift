@@ -204,4 +204,92 @@ struct AcknowledgementTests {
         #expect(scene.disk.logEntries.values.map(\.stillOpen) == [[]])
         #expect(scene.disk.logEntries.values.map(\.receiverValues) == [[]])
     }
+
+    @Test(arguments: ["A", "B"]) func `it ends with its alerts, although a newer one matches`(name: String)
+        throws
+    {
+        var scene = EngineScene(.onCall(), firing: "A")
+        let id = scene.acknowledge("A|B", 20...5_000)
+        scene.resolve("A", at: 30)
+        scene.fire(name, at: 30.5)
+        scene.advance(to: 200)
+        #expect(try #require(scene.disk.silences[id]).endsAt < scene.wall(200))
+    }
+
+    @Test func `a newer alert whose start is in the future pages once`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.acknowledge("A|B", 20...5_000)
+        scene.post(["alertname": "B"], from: 900, until: 9_000)
+        #expect(scene.pages(until: 400) == ["110 team ~A+B new alerts added"])
+    }
+
+    @Test func `its posted start is ignored, even if that is after its end`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        var draft = SilenceDraft("A", 20...500, SilenceDraft.acknowledging)
+        draft.startsAt = scene.wall(900)
+        let id = scene.set(draft, at: 20)
+        #expect(scene.disk.silences[id]?.startsAt == scene.wall(20))
+    }
+
+    /// A peer may have received the alert a moment later, and then has a later start for it.
+    @Test(arguments: ["true", "2099-01-01T00:00:00Z"])
+    func `it covers a made-up start up to the present`(value: String) {
+        var scene = EngineScene(.onCall())
+        Self.postWithoutStart("A", &scene, at: 0)
+        let id = scene.set(SilenceDraft("A", 20...500, ["amserver_ack": value]), at: 20)
+        #expect(scene.disk.silences[id]?.acknowledgesUpTo == scene.wall(20))
+    }
+
+    @Test func `an edit with an earlier time frees the alerts that began after it`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.fire("B", at: 5)
+        let id = scene.acknowledge("A|B", 20...500)
+        scene.set(
+            SilenceDraft("A|B", 20...500, ["amserver_ack": scene.wall(0).rfc3339Nano()], id: id), at: 30)
+        #expect(scene.value.view().acknowledgedCount(at: scene.now.wall) == 1)
+    }
+
+    @Test func `without a firing alert, an edit can neither acknowledge anew nor change the matchers`() throws
+    {
+        var scene = EngineScene(.onCall(), firing: "A")
+        let id = scene.acknowledge("A", 20...500)
+        let stored = try #require(scene.disk.silences[id]).annotations
+        scene.resolve("A", at: 30)
+        #expect(scene.acknowledge("A", 40...900, id: id) == Alertmanager.nothingToAcknowledge)
+        #expect(
+            scene.set(SilenceDraft("B", 40...900, stored, id: id), at: 40)
+                == Alertmanager.nothingToAcknowledge)
+    }
+
+    @Test(arguments: [false, true])
+    func `posting true again, or a copy, covers an escalated alert and is announced`(isCopy: Bool) throws {
+        let settings = Settings.onCall(steps: [.to("backup", after: 600)]) { $0.notifyAcknowledged = true }
+        var scene = EngineScene(settings, firing: "A")
+        let id = scene.acknowledge("A", 20...900)
+        scene.escalate(at: 50)
+        let stored = try #require(scene.disk.silences[id]).annotations
+        let annotations = isCopy ? stored : LabelSet(stored.labels + [Label("amserver_ack", "true")])
+        scene.set(SilenceDraft("A", 20...900, annotations, id: isCopy ? "" : id), at: 70)
+        #expect(
+            scene.pages(until: 90, after: 60).sorted() == [
+                "70 backup ~A acknowledged", "70 team ~A acknowledged",
+            ])
+    }
+
+    @Test func `an edit without annotations does not widen one that an Alertmanager has stored`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.merge(SilenceDraft("A|B", 20...100, SilenceDraft.acknowledging, id: "a"), at: 20)
+        scene.fire("B", at: 25)
+        var edit = SilenceDraft("A|B", 20...5_000, id: "a")
+        edit.keepsAnnotations = true
+        scene.set(edit, at: 30)
+        #expect(scene.pages(until: 200) == ["110 team ~A+B new alerts added"])
+    }
+
+    @Test func `its list may have 500 entries`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        let list = String(repeating: "1,", count: 499) + Fingerprint(of: ["alertname": "A"]).description
+        scene.set(SilenceDraft("A", 0...900, ["amserver_ack": "true", "amserver_ack_alerts": list]), at: 0)
+        #expect(scene.value.view().acknowledgedCount(at: scene.now.wall) == 1)
+    }
 }

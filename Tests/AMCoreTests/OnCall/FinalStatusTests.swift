@@ -174,4 +174,91 @@ struct FinalStatusTests {
         scene.restart(0)
         #expect(Self.fallbacks(&scene) == [])
     }
+
+    /// A call that offers a key. Its receiver is `team`.
+    private static let keypad = Settings.onCall(steps: [.to("backup", after: 900)]) {
+        $0.ackDuration = .hours(1)
+    }
+
+    private static func unanswered(_ scene: EngineScene) -> Int {
+        scene.value.counters.notifications.values.reduce(0) { $0 + Int($1.unanswered) }
+    }
+
+    @Test(arguments: ["nothing", "resolved", "silenced", "acknowledged", "escalated", "failed"])
+    func `a call with a key is unanswered only if it arrives and nothing happens to its alert`(what: String) {
+        var scene = EngineScene(Self.keypad, firing: "A")
+        if what == "resolved" { scene.resolve("A", at: 20) }
+        if what == "silenced" { scene.set(SilenceDraft("A", 20...900), at: 20) }
+        if what == "acknowledged" { scene.acknowledge("A", 20...30) }
+        if what == "escalated" { scene.escalate(by: "team", at: 20) }
+        scene.end(0, what == "failed" ? "canceled" : nil, at: 40)
+        #expect(Self.unanswered(scene) == (what == "nothing" ? 1 : 0))
+    }
+
+    @Test func `a call about a resolved alert needs no answer, even if the alert fires again`() {
+        var scene = EngineScene(Self.keypad, firing: "A")
+        scene.resolve("A", at: 20)
+        scene.fire("A", at: 115)
+        scene.end(1, nil, at: 120)
+        #expect(Self.unanswered(scene) == 0)
+    }
+
+    @Test func `a failure counts although the clock was set back after the last call that arrived`() {
+        var scene = EngineScene(Self.settings(after: 30), firing: "A")
+        scene.end(0, nil, at: 20)
+        scene.now.wall = scene.now.wall - .hours(1)
+        scene.fire("B", at: 50)
+        scene.end(1, "busy", at: 120)
+        #expect(scene.pages(until: 200).last == "150 backup +A+B notification failed: team/webhook[0]")
+    }
+
+    @Test func `a call that arrives during a short resolution ends the failure`() {
+        var scene = EngineScene(Self.settings(after: 100, repeatAfter: 90), firing: "A")
+        scene.end(0, "no-answer", at: 70)
+        scene.resolve("A", at: 115)
+        scene.end(1, nil, at: 120)
+        scene.post(["alertname": "A"], from: 0, until: 9_000)
+        #expect(Self.fallbacks(&scene, until: 200) == [])
+    }
+
+    @Test func `a call that arrives does not end the failure of a later attempt`() {
+        var scene = EngineScene(Self.settings(after: 30), firing: "A")
+        scene.fire("B", at: 50)
+        scene.respond = { _ in .failed(text: "no", retry: false, reason: .clientError) }
+        scene.end(0, nil, at: 120)
+        #expect(scene.pages(until: 150).last == "140 backup +A+B notification failed: team/webhook[0]")
+    }
+
+    @Test func `a call that arrives does not end the failure of another integration`() {
+        var scene = EngineScene(Self.settings(after: 150, repeatAfter: 90).withMail, firing: "A")
+        scene.respond = {
+            $0.integration.kind == "email"
+                ? .failed(text: "no", retry: false, reason: .other) : .delivered(keep: nil)
+        }
+        for (second, failure) in [(20, "busy"), (120, nil)] as [(Double, String?)] {
+            scene.advance(to: second)
+            let call = scene.notifications.lastIndex { $0.notification.integration.kind == "webhook" }
+            scene.end(call, failure, at: second)
+        }
+        #expect(scene.pages(until: 170).last == "160 backup +A notification failed: team/email[0]")
+    }
+
+    @Test func `a failure outlasts many short repeats whose status is not known`() {
+        var scene = EngineScene(Self.settings(after: 1_100, repeatAfter: 90), firing: "A")
+        scene.end(0, "no-answer", at: 70)
+        #expect(Self.fallbacks(&scene, until: 1_200) == ["1170 \(Self.step)"])
+    }
+
+    @Test(arguments: [false, true])
+    func `a failure of the last escalation does not hide one of the next`(isRejected: Bool) {
+        var scene = EngineScene(Self.settings(after: 30), firing: "A")
+        scene.end(0, "no-answer", at: 70)
+        scene.acknowledge("A", 80...150)
+        if isRejected {
+            scene.respond = { _ in .failed(text: "no", retry: false, reason: .clientError) }
+        } else {
+            scene.end(1, "busy", at: 160)
+        }
+        #expect(scene.pages(until: 200).last == "\(isRejected ? 180 : 190) \(Self.step)")
+    }
 }

@@ -299,4 +299,17 @@ struct ManualPageTests {
         #expect(promised == expected)
         #expect(preview.obstacles.isEmpty == (before != .silenced))
     }
+
+    @Test(arguments: [
+        ("on my way", "on my way"), ("on my way (acknowledged with the link)", "on my way"),
+        ("Acknowledged", ""),
+    ])
+    func `the sender sees what the person who acknowledged wrote`(comment: String, shown: String) throws {
+        var scene = EngineScene(try Self.settings())
+        try scene.page("1", at: 0)
+        var draft = SilenceDraft("ManualPage", 5...900, SilenceDraft.acknowledging)
+        draft.comment = comment
+        scene.set(draft, at: 5)
+        #expect(PageStatus(scene.storedPages[0], in: scene.value.view(), at: scene.now.wall).comment == shown)
+    }
 }

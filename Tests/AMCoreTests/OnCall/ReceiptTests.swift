@@ -212,4 +212,98 @@ struct ReceiptTests {
         let expected = (0..<5).flatMap { ["\(14 + 10 * $0) cancel r1", "\(24 + 10 * $0) read r1"] }
         #expect(sirens.run(to: 200) == expected)
     }
+
+    @Test func `a reading waits as long as the service asks, and one that succeeds ends the longer pauses`() {
+        var sirens = Sirens()
+        sirens.outcome = { _ in .failed(retryAfter: .seconds(30)) }
+        #expect(sirens.run(to: 42) == ["10 read r1", "40 read r1"])
+        sirens.outcome = { _ in nil }
+        sirens.run(to: 72)
+        sirens.outcome = { _ in .failed(retryAfter: .zero) }
+        #expect(sirens.run(to: 100) == ["80 read r1", "90 read r1"])
+    }
+
+    @Test func `a cancellation comes before readings that are overdue`() {
+        var sirens = Sirens(steps: [.to("backup", after: 50)], receiver: "rota")
+        sirens.run(to: 62)
+        sirens.scene.advance(to: 300)
+        #expect(sirens.run(to: 302).first == "302 cancel r1")
+    }
+
+    @Test func `a node asks only about the integrations that it knows, and that are left to it`() throws {
+        var sirens = Sirens()
+        sirens.scene.advance(to: 12)
+        sirens.rounds.review(sirens.scene.value.view(), at: sirens.scene.now) { _ in false }
+        #expect(sirens.rounds.integrations.isEmpty)
+        sirens.run(to: 14)
+        sirens.rounds.forget(try #require(sirens.rounds.integrations.first))
+        #expect(sirens.rounds.integrations.isEmpty)
+    }
+
+    @Test func `a finished receipt is remembered only while the log has it`() {
+        var sirens = Sirens()
+        sirens.outcome = { _ in .over }
+        #expect(sirens.run(to: 30) == ["10 read r1"])
+        sirens.rounds.review(EngineScene(.onCall()).value.view(), at: sirens.scene.now) { _ in true }
+        #expect(sirens.run(to: 50) == ["32 read r1"])
+    }
+
+    @Test func `a receipt is no longer current once its alerts are reported as over, and ends with its life`()
+    {
+        var sirens = Sirens()
+        sirens.scene.resolve("A", at: 20)
+        sirens.scene.advance(to: 120)
+        let (view, now) = (sirens.scene.value.view(), sirens.scene.now.wall)
+        #expect(ButtonReceipt.all(in: view, at: now).map(\.isCurrent) == [false])
+        #expect(ButtonReceipt.all(in: view, at: now + ButtonReceipt.lifetime).isEmpty)
+    }
+
+    @Test func `an alert that no message had does not keep the siren of an acknowledged one sounding`() {
+        var sirens = Sirens()
+        sirens.run(to: 12)
+        sirens.scene.respond = { _ in nil }
+        sirens.scene.fire("B", at: 13)
+        sirens.scene.acknowledge("A", 13...900)
+        #expect(sirens.run(to: 14) == ["14 cancel r1"])
+    }
+
+    @Test func `an alert that has ended while it was inhibited does not keep the siren sounding`() throws {
+        var sirens = Sirens()
+        var settings = sirens.scene.value.settings
+        settings.inhibitRules = [try InhibitRule("S", inhibits: "A")]
+        sirens.scene.turn([.reload(settings, generation: 1)])
+        sirens.scene.fire("B", at: 0)
+        sirens.scene.set(SilenceDraft("S", 0...900), at: 0)
+        sirens.scene.fire("S", at: 15)
+        sirens.scene.acknowledge("B", 20...900)
+        sirens.scene.resolve("A", at: 30)
+        #expect(sirens.run(to: 140).filter { $0.contains("cancel") } == ["120 cancel r1"])
+    }
+
+    @Test func `the siren goes on after a reload that puts its receiver on a schedule`() {
+        var sirens = Sirens(receiver: "one")
+        sirens.run(to: 12)
+        var settings = sirens.scene.value.settings
+        (settings.route.receiver, settings.route.groupWait) = ("rota", .minutes(10))
+        sirens.scene.turn([.reload(settings, generation: 1)])
+        #expect(sirens.run(to: 24) == ["20 read r1"])
+    }
+
+    @Test(arguments: [false, true])
+    func `a press counts after a silence from before its message, or an acknowledgement of another incident`(
+        isAcknowledged: Bool
+    ) {
+        var sirens = Sirens()
+        if isAcknowledged {
+            sirens.scene.acknowledge("A", 1...15)
+            sirens.scene.resolve("A", at: 2)
+            sirens.scene.fire("A", at: 3)
+        } else {
+            sirens.scene.set(SilenceDraft("A", 1...5), at: 1)
+        }
+        sirens.run(to: 18)
+        sirens.pressed = ["r1"]
+        sirens.run(to: 22)
+        #expect(sirens.presses == ["team 20 220 1"])
+    }
 }
