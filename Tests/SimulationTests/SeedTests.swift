@@ -53,12 +53,13 @@ import Testing
         #expect(differences == [])
     }
 
-    /// Pauses are too rare to find `neverCatchesUp`. `StandstillScenes` has a test for it. Single messages
-    /// are judged in `OnCallCheckTests`, whose worlds do not begin with random faults.
+    /// The bugs of a catch-up need short timers, which `SituationTests` has. Single messages are judged in
+    /// `OnCallCheckTests`, whose worlds do not begin with random faults.
     @Test(
         .long,
         arguments: InjectedBug.allCases.filter {
-            ![.neverCatchesUp, .losesFirstNotification, .doublesFirstNotification].contains($0)
+            ![.neverCatchesUp, .catchesUpOnce, .givesUpCatchUp].contains($0)
+                && ![.losesFirstNotification, .doublesFirstNotification].contains($0)
         })
     func `the checks find an injected bug`(_ bug: InjectedBug) {
         var isFound = false
@@ -97,7 +98,7 @@ import Testing
         case .losesNotifications, .losesFirstNotification: "never sent"
         case .losesEnds, .sendsEndsAsFiring: "received as firing, but resolved"
         case .sendsWrongState: "received as resolved, but firing"
-        case .neverGossips, .neverCatchesUp: "notified twice"
+        case .neverGossips, .neverCatchesUp, .catchesUpOnce, .givesUpCatchUp: "notified twice"
         case .forgetsMerges: "nodes disagree"
         case .ignoresPosition: "notifications crossed"
         case .neverOffers: "sent with the description of"

@@ -48,6 +48,8 @@ struct SimulatedNetwork {
 
     /// Paths on which nothing arrives.
     var cuts: Set<NetworkPath> = []
+    /// A machine whose new streams fail at once, in both directions. Its packets still arrive.
+    var withoutStreams: Int?
     /// The number of the last partition.
     var partition = 0
     var connections: [UInt64: Connection] = [:]

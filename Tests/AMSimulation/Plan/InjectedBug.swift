@@ -31,13 +31,18 @@ package enum InjectedBug: Sendable, CaseIterable {
     case sharesLabel
     /// A node that was paused does not ask the others for updates.
     case neverCatchesUp
+    /// A node that has caught up once does not do so again when it is declared dead.
+    case catchesUpOnce
+    /// A catch-up ends when it should ask for the second time.
+    case givesUpCatchUp
     /// No node tells its peers that an alert's annotations have changed.
     case neverOffers
 
     /// Whether the bug needs several nodes.
     package var needsCluster: Bool {
         switch self {
-        case .neverGossips, .forgetsMerges, .ignoresPosition, .sharesLabel, .neverCatchesUp, .neverOffers:
+        case .neverGossips, .forgetsMerges, .ignoresPosition, .sharesLabel, .neverCatchesUp, .catchesUpOnce,
+            .givesUpCatchUp, .neverOffers:
             true
         default: false
         }

@@ -5,7 +5,7 @@ internal import AMText
 /// The checks at the end of a run: receivers know the state of all alerts, and all nodes agree.
 extension World {
     /// The time within which a change must reach the receivers, in seconds.
-    private var bound: Double {
+    var bound: Double {
         let route = workload.settings[0].route
         let others = isCluster ? Double(clusterNodes.count) * plan.cluster.peerTimeout : 0
         return 2 * route.groupInterval.inSeconds + route.groupWait.inSeconds + 3 * workload.resend + 60

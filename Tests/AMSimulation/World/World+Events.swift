@@ -112,6 +112,8 @@ extension World {
             options.limits.standstill = .hours(1_000)
             options.limits.catchUpRounds = 0
         }
+        if injectedBug == .catchesUpOnce { options.limits.catchUpSpacing = .hours(1_000) }
+        if injectedBug == .givesUpCatchUp { options.limits.catchUp = options.limits.catchUpSettleTime }
         if injectedBug == .neverOffers { options.limits.sharing.offerRound = .hours(1_000) }
         // Force all updates onto streams instead of packets, because `dial` drops the streams of this node.
         if neverGossips(machine) { options.limits.gossipMessage = 0 }

@@ -110,6 +110,9 @@ extension World {
         guard !connections.isCut(from: from.machine, to: process.machine),
             !connections.isCut(from: process.machine, to: from.machine)
         else { return }
+        if [from.machine, process.machine].contains(connections.withoutStreams) {
+            return after(latency(), .network(.end(key, .failed("dial tcp \(to): no route to host"))))
+        }
         let label = Array(plan.cluster.label(isStranger: machines[process.machine].isInOtherCluster).utf8)
         let connection = connections.add(
             SimulatedNetwork.Connection(

@@ -7,6 +7,10 @@ struct Pause {
     enum Event {
         case inputs([Input])
         case commit(ProcessID, UInt64)
+
+        fileprivate func has(_ isWanted: (Input) -> Bool) -> Bool {
+            if case .inputs(let inputs) = self { inputs.contains(where: isWanted) } else { false }
+        }
     }
 
     /// The number of the pause in the run.
@@ -21,6 +25,12 @@ struct Pause {
     var packets = 0
 
     static let maxPackets = 500
+
+    /// Drops the waiting packets and posts of alerts.
+    mutating func dropPacketsAndPosts() {
+        queuedEvents.removeAll { $0.has(\.isPacket) || $0.has(\.isPost) }
+        packets = 0
+    }
 }
 
 /// Pauses of processes, as by a signal, a migration or a suspended machine.
@@ -39,7 +49,8 @@ extension World {
 
     /// Resumes a process. If its clocks had stopped, they are late, and the wall clock is corrected some
     /// seconds later.
-    package mutating func resume(_ machine: Int) {
+    /// - Parameter delay: The number of those seconds, or nil to draw it.
+    package mutating func resume(_ machine: Int, correctingClockAfter delay: Double? = nil) {
         guard let standstill = machines[machine].standstill else { return }
         trace("\(machine) resumes")
         machines[machine].lastPause = machines[machine].lastPause.lowerBound..<second
@@ -48,8 +59,8 @@ extension World {
             let span = time - standstill.since
             machines[machine].steadyStart -= span
             setClock(machine, by: GoDuration(nanoseconds: -span))
-            after(
-                randomSource.fraction() * 10, .setClock(machine: machine, by: GoDuration(nanoseconds: span)))
+            let delay = delay ?? randomSource.fraction() * 10
+            after(delay, .setClock(machine: machine, by: GoDuration(nanoseconds: span)))
         }
         // After a real pause, either the timer or a queued event may be handled first, so choose at random.
         if randomSource.fraction() < 0.5 { turn(machine, [.wake]) }
@@ -84,7 +95,8 @@ extension World {
         scheduleNext(.standstill, faultPlan.standstills)
         if isStrict { scheduleStrictPause() }
         let machine = anyMachine()
-        guard !haveFaultsEnded || isStrict, machines[machine].standstill == nil, machines[machine].node != nil
+        guard !haveFaultsEnded || isStrict, !isSuspending, machines[machine].standstill == nil,
+            machines[machine].node != nil
         else {
             return
         }
@@ -109,5 +121,9 @@ extension World {
 extension Input {
     fileprivate var isPacket: Bool {
         if case .gossip(.datagram) = self { true } else { false }
+    }
+
+    fileprivate var isPost: Bool {
+        if case .alerts = self { true } else { false }
     }
 }

@@ -61,6 +61,8 @@ package struct World {
     var haveFaultsEnded = false
     var isStrict = false
     var hasStarted = false
+    /// Whether `runSuspensions` is at work. No other node is paused meanwhile.
+    var isSuspending = false
     /// The number of pauses so far.
     var standstills = 0
     var generation = 0
@@ -153,6 +155,7 @@ package struct World {
 
     /// Runs to the end and checks the result.
     package mutating func run() -> Report {
+        runSuspensions()
         run(until: seconds)
         return finish()
     }
