@@ -109,4 +109,77 @@ struct EndedSilenceTests {
         #expect(
             lasting.map { scene.disk.silences[$0]?.endsAt } == Array(repeating: scene.wall(436), count: 5))
     }
+
+    @Test(arguments: [1, 2])
+    func `a pattern that hid an end counts also after other alerts with that label have skipped it`(
+        others: Int
+    ) {
+        var scene = EngineScene(.onCall(route: { $0.groupBy = .all }), firing: "A")
+        scene.set(SilenceDraft("A.*", 50...80), at: 50)
+        scene.disk.alerts = [:]
+        scene.restart(after: 200)
+        scene.advance(to: 300)
+        for host in 0..<others { scene.post(["alertname": "A", "host": "\(host)"], until: 900) }
+        scene.fire("A", at: 305)
+        #expect(scene.pages(until: 400, after: 310) == ["315 team +A first notification"])
+    }
+
+    @Test(arguments: [[5, 80], [80, 5]] as [[Int64]], [false, true])
+    func `the silence that ended last stays listed, in whatever order they were created`(
+        ends: [Int64], restarts: Bool
+    ) throws {
+        var scene = EngineScene(.onCall(), firing: "A")
+        for end in ends { scene.set(SilenceDraft("A", 0...end), at: 0) }
+        if restarts { scene.restart(after: 100) } else { scene.standStill(for: 100) }
+        let view = scene.value.view()
+        #expect(try #require(view.alerts[0]).silences.map { view.silences[$0]?.endsAt } == [scene.wall(80)])
+    }
+
+    @Test func `after the clock is set back, a new alert is muted by the silence of that time`() {
+        var scene = EngineScene(.onCall())
+        let ids = [0...50, 60...70].map { scene.set(SilenceDraft("A", $0), at: 0) }
+        scene.advance(to: 100)
+        scene.turn([.wake])
+        scene.now.wall = scene.wall(40)
+        scene.post(["alertname": "A"], until: 900)
+        #expect(Self.silencedBy(scene) == [ids[0]])
+    }
+
+    @Test func `a flush that waits for the cluster keeps to the silence under which it began`() {
+        var scene = ClusterScene(.simple(interval: 100), count: 2)
+        scene.silence("A", until: 1.5, at: 0)
+        for name in ["A", "B"] { scene.post(["alertname": name], until: 900, to: [0]) }
+        scene.run(to: 2)
+        scene.post(["alertname": "A"], from: 0, until: 1.4, to: [0])
+        scene.silence("A", until: 2.5, at: 0)
+        scene.run(to: 30)
+        #expect(scene.notifications.map { $0.notification.alerts[0].labels["alertname"] } == ["B"])
+        #expect(scene.notifications.allSatisfy { $0.at > 4 })
+    }
+
+    /// What an alert meets that expires before its first flush, while the node is down.
+    enum Cover: CaseIterable { case pattern, otherLabels, acknowledgementOfOthers, earlierAcknowledgement }
+
+    @Test(arguments: Cover.allCases)
+    func `only a silence that applied to an alert cancels the page that it is owed`(cover: Cover) {
+        var scene = EngineScene(.onCall())
+        var draft = SilenceDraft("A.*", 0...500, id: "s")
+        switch cover {
+        case .pattern: break
+        case .otherLabels: draft.matchers.append(.init(name: "job", value: "", op: .notEqual))
+        case .acknowledgementOfOthers:
+            draft.annotations = [
+                "amserver_ack": scene.wall(2).rfc3339Nano(),
+                SilenceAnnotation.alerts: "\(Fingerprint(of: ["alertname": "AB"]))",
+            ]
+        case .earlierAcknowledgement: draft.annotations = SilenceDraft.acknowledging
+        }
+        scene.set(SilenceDraft("A", 5_000...6_000), at: 0)
+        scene.advance(to: 1)
+        scene.post(["alertname": "A"], until: 240)
+        scene.merge(draft, at: 2)
+        scene.advance(to: 5)
+        scene.restart(after: 1_000)
+        #expect(scene.pages(until: 1_200).contains { $0.contains("+A") } == (cover != .pattern))
+    }
 }

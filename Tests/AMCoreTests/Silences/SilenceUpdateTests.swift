@@ -52,7 +52,12 @@ import Testing
             ([matcher("a", .equal, ""), matcher("b", .equal, "")], none),
             ([matcher("a", .equal, ""), matcher("b", .equal, "x")], nil),
             ([matcher("a", .notEqual, "")], nil), ([matcher("a", .notRegexp, ".*")], nil),
-            ([matcher("0a b", .equal, "x")], nil),
+            ([matcher("0a b", .equal, "x")], nil), ([matcher("a", .notRegexp, "x")], nil),
+            ([matcher("a", .equal, "step 1)")], nil),
+            (
+                [matcher("a", .regexp, "a)(b")],
+                prefix + "invalid regular expression \"a)(b\": error parsing regexp: unexpected ): `a)(b`"
+            ),
             // With or without anchors, this pattern does not match the empty text.
             ([matcher("a", .regexp, ".+")], nil),
         ]
@@ -111,6 +116,14 @@ import Testing
         #expect(texts == [order, order, "Failed to create silence: end time can't be in the past", nil])
     }
 
+    @Test func `an acknowledgement begins now, so its start may be after its end`() {
+        #expect(
+            SilenceDraft(
+                matchers: [], startsAt: at(9), endsAt: at(5), annotations: SilenceDraft.acknowledging
+            )
+            .requestError(now: now) == nil)
+    }
+
     @Test func `a silence is active at its start, and expired at its end`() {
         let silence = known(at(0), at(10))
         let moments = [at(-1), at(0), at(9), at(10), at(10, 1)]
@@ -158,6 +171,7 @@ import Testing
             (active, same, at(-10), at(-1), "create from 0 expiring old at 0"),
             (active, same, at(-10), now, "update old from -10"),
             (active, other, at(-10), at(20), "create from 0 expiring old at 0"),
+            (active, [matcher("a", .notEqual, "b")], at(-10), at(20), "create from 0 expiring old at 0"),
             (active, more, at(-10), at(20), "create from 0 expiring old at 0"),
             (pending, same, at(1), at(2), "update old from 1"),
             (pending, same, at(70), at(80), "update old from 70"),
@@ -185,6 +199,20 @@ import Testing
             got.append(SilenceUpdate.canUpdate(old, to: new, now: now))
         }
         #expect(got == table.map(\.2))
+    }
+
+    @Test func `a silence does not become an override in place`() {
+        var old = known(at(-10), at(10))
+        old.matcherSets = [[SilenceMatcher(name: "amserver_on_call", op: .equal, value: "rota")]]
+        var new = old
+        new.annotations = ["amserver_override": "backup"]
+        #expect(!SilenceUpdate.canUpdate(old, to: new, now: now))
+    }
+
+    @Test func `a new silence is limited in size`() {
+        let new = draft([matcher("a", .equal, "b")], at(0), at(9))
+        let texts = [20, 200].map { kind(decide(new, nil, SilenceRules(maxSize: $0, retention: .hours(1)))) }
+        #expect(texts[0].hasPrefix("silence exceeded maximum size") && texts[1] == "create from 0")
     }
 
     @Test func `an unknown id is refused, but errors of the draft come first`() {
