@@ -86,4 +86,33 @@ import Testing
         }
         #expect(batch.alerts.count == 3000 && wrong.isEmpty)
     }
+
+    @Test(arguments: [false, true])
+    func `an alert has its own sorted annotations, and nothing of the alert before it`(isInvalid: Bool) {
+        var builder = AlertBatchBuilder(dialect: .fallback)
+        let text: [UInt8] = Array("abcd".utf8)
+        builder.label(name: 3..<4, value: 3..<4)
+        builder.annotation(name: 3..<4, value: 3..<4)
+        if isInvalid {
+            builder.endInvalidAlert(because: "wrong type")
+        } else {
+            builder.endAlert(startsAt: nil, endsAt: nil, generatorURL: 0..<0, in: text.span)
+        }
+        builder.label(name: 0..<1, value: 1..<2)
+        for (name, value) in [(1, 0), (0, 1), (1, 2)] {
+            builder.annotation(name: name..<name + 1, value: value..<value + 1)
+        }
+        builder.endAlert(startsAt: nil, endsAt: nil, generatorURL: 0..<0, in: text.span)
+        let batch = builder.finish(now: Self.now, localOffset: 0, resolveTimeout: .minutes(1))
+        let body = AlertBody(labels: ["a": "b"], annotations: ["a": "b", "b": "c"], generatorURL: "")
+        #expect(batch.alerts.last.map { batch.body(of: $0).bytes } == body.bytes)
+        #expect(batch.errors == (isInvalid ? ["wrong type"] : []))
+    }
+
+    @Test func `bodies that differ in one annotation are not equal`() {
+        let bodies = ["1", "2"].map {
+            AlertBody(labels: ["a": "b"], annotations: ["c": $0], generatorURL: "")
+        }
+        #expect(bodies[0] != bodies[1])
+    }
 }

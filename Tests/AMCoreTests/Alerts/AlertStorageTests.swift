@@ -122,6 +122,17 @@ struct AlertStorageTests {
         #expect(differences > 1000)
     }
 
+    @Test func `only the details of a few recent alerts are kept as bases`() {
+        var encoder = DetailsEncoder()
+        func base(of details: [UInt8]) -> [UInt8] {
+            details.withUnsafeBytes { encoder.content(labels: [7], details: $0, alertname: 7).base }
+        }
+        let unrelated = (0..<20).map { [UInt8](repeating: $0, count: 100) }
+        #expect(unrelated.map(base) == unrelated)
+        #expect(base(of: unrelated[19] + [99]) == unrelated[19])
+        #expect(base(of: unrelated[0] + [99]) != unrelated[0])
+    }
+
     @Test(arguments: [40, 100_000] as [UInt32])
     func `the index finds exactly what was added and not removed`(hashes: UInt32) {
         var random = TestRandom(seed: 4)

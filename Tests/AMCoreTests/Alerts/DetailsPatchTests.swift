@@ -39,4 +39,12 @@ struct DetailsPatchTests {
         #expect(patch.applied(to: Self.body(["a": "is at 20"])) == nil)
         #expect(patch.applied(to: Self.body([:], url: "")) == nil)
     }
+
+    /// The first four bytes are the checksum. An edit has the bytes to keep, those to remove, and a text.
+    @Test(
+        arguments: [[], [0, 0, 0], [0, 0, 0, 0, 1], [0, 0, 0, 0, 99, 0, 0], [0, 0, 0, 0, 0, 99, 0]]
+            as [[UInt8]])
+    func `a patch that is cut short or reaches beyond the details is refused`(patch: [UInt8]) {
+        #expect(patch.withUnsafeBytes { DetailsPatch.apply($0, to: Self.body(["a": "b"])) } == nil)
+    }
 }

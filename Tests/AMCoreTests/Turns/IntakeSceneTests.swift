@@ -20,6 +20,8 @@ import Testing
         Case(first: (-100, 50), second: (60, 100), stored: (60, 100)),
         Case(first: (-100, 50), second: (-200, 100), stored: (-200, 100)),
         Case(first: (-100, 50), second: (-200, -150), stored: (-200, -150)),
+        Case(first: (-100, -50), second: (-200, -150), stored: (-200, -150)),
+        Case(first: (-100, 50), second: (-200, 20), stored: (-200, 50)),
         Case(first: (-100, 50), second: (nil, -1), stored: (-100, -1)),
     ]
 
