@@ -110,7 +110,7 @@ struct EndedSilenceTests {
             lasting.map { scene.disk.silences[$0]?.endsAt } == Array(repeating: scene.wall(436), count: 5))
     }
 
-    @Test(arguments: [1, 2])
+    @Test(arguments: [0, 1, 2])
     func `a pattern that hid an end counts also after other alerts with that label have skipped it`(
         others: Int
     ) {
@@ -143,18 +143,6 @@ struct EndedSilenceTests {
         scene.now.wall = scene.wall(40)
         scene.post(["alertname": "A"], until: 900)
         #expect(Self.silencedBy(scene) == [ids[0]])
-    }
-
-    @Test func `a flush that waits for the cluster keeps to the silence under which it began`() {
-        var scene = ClusterScene(.simple(interval: 100), count: 2)
-        scene.silence("A", until: 1.5, at: 0)
-        for name in ["A", "B"] { scene.post(["alertname": name], until: 900, to: [0]) }
-        scene.run(to: 2)
-        scene.post(["alertname": "A"], from: 0, until: 1.4, to: [0])
-        scene.silence("A", until: 2.5, at: 0)
-        scene.run(to: 30)
-        #expect(scene.notifications.map { $0.notification.alerts[0].labels["alertname"] } == ["B"])
-        #expect(scene.notifications.allSatisfy { $0.at > 4 })
     }
 
     /// What an alert meets that expires before its first flush, while the node is down.

@@ -59,7 +59,7 @@ struct SilenceChangeTests {
         }
         scene.merge(acknowledgement(of: "A", "B"), at: 20)
         scene.merge(acknowledgement(of: "A"), at: 120)
-        #expect(scene.pages(until: 200).contains { $0.hasSuffix("backup +B not acknowledged") })
+        #expect(scene.pages(until: 122).contains { $0.hasSuffix("backup +B not acknowledged") })
     }
 
     @Test func `a silence still ends itself after older ones were deleted`() {
