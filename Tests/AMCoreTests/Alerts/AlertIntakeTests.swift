@@ -45,6 +45,17 @@ struct AlertIntakeTests {
         #expect(replies == (isRepeated ? 1 : 0))
     }
 
+    @Test func `an alert that the server has made waits for a slow disk, because nobody repeats it`() {
+        var scene = EngineScene(.simple())
+        var batch = AlertBatch(
+            alerts: [PlainAlert(labels: ["alertname": "A"], endsAt: scene.wall(240))], now: scene.now.wall)
+        batch.isOwn = true
+        let inputs: [Input] = [.alerts(batch, scene.request()), .diskLag(.posts)]
+        var replies = 0
+        for case .reply in scene.step(inputs, durableUpTo: 0).effects { replies += 1 }
+        #expect(replies == 0)
+    }
+
     @Test func `the post that is accepted later wins, even if it was read earlier`() {
         var scene = EngineScene(.simple())
         scene.advance(to: 10)
@@ -92,6 +103,16 @@ struct AlertIntakeTests {
             return scene.firing("host").joined()
         }
         #expect(firing == posts.map(\.firing))
+    }
+
+    @Test func `a resolution by hand makes room at the limit of a name`() {
+        var scene = Self.scene { $0.perAlertnameLimit = 1 }
+        scene.post(["alertname": "A", "host": "1"], until: 9_000)
+        scene.advance(to: 2)
+        #expect(scene.reply(to: Resolution(of: scene.stored, by: "primary")) == .done)
+        scene.advance(to: 3)
+        scene.post(["alertname": "A", "host": "2"], until: 9_000)
+        #expect(scene.firing("host") == ["2"])
     }
 
     @Test func `without limits, inbound alerts need no reserve`() {
@@ -209,15 +230,30 @@ struct AlertIntakeTests {
         #expect(scene.disk.silences[id]?.endsAt == scene.wall(320))
     }
 
-    @Test func `no alert is collected while a reload moves it to another group`() {
-        var scene = Self.tidy(.simple(interval: 100)) { $0.limits.slice = 1 }
+    @Test func `an alert can be collected while its new annotations wait to be written`() {
+        var scene = Self.tidy()
+        scene.post(["alertname": "A"], until: 900)
+        for second in [2.0, 9] {
+            scene.advance(to: second)
+            scene.post(["alertname": "A"], from: 0, until: 2, annotations: ["value": "\(second)"])
+        }
+        scene.advance(to: 10.5)
+        scene.post(["alertname": "B"], until: 900)
+        scene.advance(to: 15)
+        scene.restart()
+        #expect(scene.firing() == ["B"] && scene.stored.map(\.annotationsAndURL.annotations) == [[:]])
+    }
+
+    @Test func `no alert is collected while a reload moves it to another group`() throws {
+        var before = Settings.simple(interval: 100)
+        before.route.children = [before.route]
+        before.route.children[0].matchers = [try Matcher(name: "alertname", op: .regexp, value: ".+")]
+        var scene = Self.tidy(before) { $0.limits.slice = 1 }
         for name in ["A", "B", "C", "D", "E"] {
             scene.post(["alertname": name], until: name == "E" ? 900 : 3)
         }
         scene.advance(to: 4.5)
-        var settings = Settings.simple(interval: 100)
-        settings.route.children = [settings.route]
-        settings.route.children[0].groupBy = .names([])
+        let settings = Settings.simple(interval: 100, groupBy: .names([]))
         scene.standStill(for: 0.5, then: [.reload(settings, generation: 1)])
         scene.advance(to: 20)
         #expect(scene.notifications.last?.notification.page == "team -A-B-C-D+E first notification")

@@ -40,6 +40,14 @@ struct DetailsPatchTests {
         #expect(patch.applied(to: Self.body([:], url: "")) == nil)
     }
 
+    @Test func `a patch needs its whole checksum`() {
+        let body = Self.body(["a": "b"])
+        let results = Self.patch(from: body, to: body).read { patch in
+            [3, 4].map { DetailsPatch.apply(UnsafeRawBufferPointer(rebasing: patch[..<$0]), to: body) }
+        }
+        #expect(results == [nil, body])
+    }
+
     /// The first four bytes are the checksum. An edit has the bytes to keep, those to remove, and a text.
     @Test(
         arguments: [[], [0, 0, 0], [0, 0, 0, 0, 1], [0, 0, 0, 0, 99, 0, 0], [0, 0, 0, 0, 0, 99, 0]]

@@ -5,7 +5,10 @@ import Testing
 /// What a post to one node does in a cluster that shares alerts.
 struct SharedPostTests {
     private static func twoNodes(_ change: (inout EngineOptions) -> Void = { _ in }) -> SharingNetwork {
-        var network = SharingNetwork()
+        // Nothing is notified, so that no node learns of an end from the notification log.
+        var settings = Settings.simple()
+        settings.receivers = [Receiver(name: "team")]
+        var network = SharingNetwork(settings: settings)
         for name in ["alpha", "bravo"] { network.add(name, options: change) }
         network.run(to: 20)
         return network
