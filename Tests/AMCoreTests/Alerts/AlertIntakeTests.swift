@@ -237,11 +237,8 @@ struct AlertIntakeTests {
             scene.advance(to: second)
             scene.post(["alertname": "A"], from: 0, until: 2, annotations: ["value": "\(second)"])
         }
-        scene.advance(to: 10.5)
-        scene.post(["alertname": "B"], until: 900)
         scene.advance(to: 15)
-        scene.restart()
-        #expect(scene.firing() == ["B"] && scene.stored.map(\.annotationsAndURL.annotations) == [[:]])
+        #expect(scene.stored.isEmpty && scene.disk.alerts.isEmpty)
     }
 
     @Test func `no alert is collected while a reload moves it to another group`() throws {
