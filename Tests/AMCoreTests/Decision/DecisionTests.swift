@@ -193,7 +193,27 @@ struct DecisionTests {
                 .noLongerMuted,
                 { ($1.liftedAcknowledgement, $2.integration.notifyAcknowledged) = ((earlier, later), true) }
             ),
+            (nil, { ($1.liftedAcknowledgement, $2.integration.notifyAcknowledged) = ((later, later), true) }),
+            (
+                nil,
+                { ($1.liftedAcknowledgement, $2.integration.notifyAcknowledged) = ((earlier, earlier), true) }
+            ),
+            (
+                .noLongerMuted,
+                {
+                    ($1.liftedAcknowledgement, $2.integration.notifyAcknowledged) = ((earlier, later), true)
+                    $1.mute = .spared(allowsRepeats: false)
+                }
+            ),
             (nil, { ($1.mute, $2.repeatInterval) = (.spared(allowsRepeats: false), .seconds(5)) }),
+            (
+                nil,
+                {
+                    ($1.standing, $1.mute, $2.repeatInterval) = (
+                        .unconfirmed, .spared(allowsRepeats: true), .seconds(5)
+                    )
+                }
+            ),
             (
                 .repeatIntervalElapsed,
                 { ($1.mute, $2.repeatInterval) = (.spared(allowsRepeats: true), .seconds(5)) }
@@ -203,6 +223,7 @@ struct DecisionTests {
                 { ($1.mute, $1.silence, $2.integration.notifySilenced) = (.muted, (later, true), true) }
             ),
             (nil, { ($1.mute, $1.silence, $2.integration.notifySilenced) = (.muted, (later, false), true) }),
+            (nil, { _, alert, _ in (alert.mute, alert.silence) = (.muted, (later, true)) }),
         ]
         let reasons = table.map { _, change in
             var (knowledge, alert, rules) = (
@@ -212,6 +233,105 @@ struct DecisionTests {
             return Self.message(knowledge, [alert], rules)?.reason
         }
         #expect(reasons == table.map(\.0))
+    }
+
+    @Test(arguments: [false, true])
+    func `the last open alert does not resolve a group that has an acknowledged one`(sendResolved: Bool) {
+        let held = AlertFacts(hash: 2, standing: .firing, mute: .acknowledged(since: Self.now))
+        let message = Self.message(
+            Self.knowledge(.firing), Self.alerts([], [1]) + [held], Self.rules(sendResolved: sendResolved))
+        #expect(message?.reason == (sendResolved ? .someAlertsResolved : nil))
+    }
+
+    @Test func `a step is not repeated when a new alert replaces the one that it has paged for`() {
+        var rules = Self.rules()
+        let since = Self.now - .seconds(20)
+        rules.role = .step(named: "r", since: since, dueAt: since, .notAcknowledged)
+        #expect(
+            Self.message(Self.knowledge(.firing), Self.alerts([2], [1]), rules)?.reason == .newAlertsAdded)
+    }
+
+    @Test(arguments: [ReceiverKnowledge.State.notNotified, .resolved])
+    func `a former receiver that has missed its page gets the resolution once, also beside a muted alert`(
+        known: ReceiverKnowledge.State
+    ) {
+        var (knowledge, rules) = (Self.knowledge(known), Self.rules())
+        (knowledge.hasMissedPage, rules.role) = (true, .former)
+        let alerts = Self.alerts([], [1]) + [AlertFacts(hash: 2, standing: .firing, mute: .muted)]
+        #expect(
+            Self.message(knowledge, alerts, rules)?.reason == (known == .resolved ? nil : .allAlertsResolved))
+    }
+
+    /// Alert 1 has resolved, and alert 9 is still open and not in the group.
+    @Test(
+        arguments: [
+            ([], NotifyReason.someAlertsResolved, true), ([1], .someAlertsResolved, false),
+            ([], .allAlertsResolved, false),
+        ] as [([UInt64], NotifyReason, Bool)])
+    func `a group with a still open alert is resolved once`(
+        reported: [UInt64], last: NotifyReason, sends: Bool
+    ) {
+        var entry = Self.entry([], reported, open: [9])
+        entry.reason = last
+        let message = Self.message(ReceiverKnowledge(entry), Self.alerts([], [1]), Self.rules())
+        #expect(message?.reason == (sends ? .allAlertsResolved : nil))
+    }
+
+    @Test func `escalation steps count from a page, and not from a resolution or the notice of a silence`() {
+        var rules = Self.rules()
+        rules.integration.notifySilenced = true
+        let silenced = AlertFacts(hash: 2, standing: .firing, mute: .muted, silence: (Self.now, true))
+        let messages = [
+            Self.alerts([1, 2, 3], []), Self.alerts([], [1, 2]), Self.alerts([1], []) + [silenced],
+        ].map {
+            Self.message(ReceiverKnowledge(Self.entry([1, 2], [])), $0, rules)
+        }
+        #expect(messages.map { $0?.reason } == [.newAlertsAdded, .allAlertsResolved, .silenced])
+        #expect(messages.map { $0?.hasPagingAlert } == [true, false, false])
+    }
+
+    // MARK: Other nodes
+
+    @Test(arguments: [false, true])
+    func
+        `a node with peers resolves no group of which it lacks an alert until the senders have had their time`(
+            awaitsSenders: Bool
+        )
+    {
+        var rules = Self.rules()
+        (rules.hasPeers, rules.awaitsSenders) = (true, awaitsSenders)
+        let message = Self.message(ReceiverKnowledge(Self.entry([1, 2], [])), Self.alerts([], [1]), rules)
+        #expect(message?.reason == (awaitsSenders ? nil : .allAlertsResolved))
+    }
+
+    @Test(arguments: [false, true])
+    func `a node that may lack an unconfirmed alert passes it on if its resolution is due`(sendResolved: Bool)
+    {
+        var rules = Self.rules(sendResolved: sendResolved)
+        (rules.hasPeers, rules.mayLackUnconfirmedAlerts) = (true, true)
+        let message = Self.message(Self.knowledge(.firing), Self.alerts([2], []), rules)
+        #expect(message?.entry.unseen == (sendResolved ? [1] : []))
+    }
+
+    @Test func `an unseen alert is listed while it is unconfirmed, and pages when it is posted`() {
+        var entry = Self.entry([2], [], open: [1])
+        entry.unseen = [1]
+        let knowledge = ReceiverKnowledge(entry)
+        #expect(
+            PartTally(knowledge, [AlertFacts(hash: 1, standing: .unconfirmed)], Self.rules()).parts == [
+                .listed
+            ])
+        #expect(Self.message(knowledge, Self.alerts([1, 2], []), Self.rules())?.reason == .newAlertsAdded)
+    }
+
+    @Test(arguments: [[], [2]] as [[UInt64]])
+    func `a resolution from before a wait is sent unless it had been reported`(reported: [UInt64]) {
+        let alerts = Self.alerts([1], [2])
+        let decision = Decision.make(
+            Self.knowledge(.firing), alerts, Self.rules(),
+            beforeWait: .init(alerts: alerts, reported: reported))
+        let isSent = if case .send = decision { true } else { false }
+        #expect(isSent == reported.isEmpty)
     }
 
     /// The peer has reported the end with the new alert, or in a notification before.

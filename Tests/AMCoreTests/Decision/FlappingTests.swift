@@ -22,6 +22,22 @@ import Testing
         #expect(scene.pages(until: 900) == [])
     }
 
+    @Test func `a silence that has yet to begin makes no new incident`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.set(SilenceDraft("A", 500...600), at: 50)
+        scene.resolve("A", at: 120)
+        scene.fire("A", at: 140)
+        #expect(scene.pages(until: 490) == [])
+    }
+
+    @Test func `without send_resolved, a stored resolution does not hide the next incident`() {
+        var scene = EngineScene(Self.quiet, firing: "A")
+        scene.resolve("A", at: 50)
+        scene.stop(during: 55...56)
+        scene.fire("A", at: 150)
+        #expect(scene.pages(until: 400) == ["160 team +A first notification"])
+    }
+
     @Test func `a silence from before the last page makes no new incident`() {
         var scene = EngineScene(.onCall(), firing: "A")
         scene.set(SilenceDraft("A", 0...5), at: 0)
@@ -79,7 +95,7 @@ import Testing
         var scene = EngineScene(Self.quiet)
         for (name, end) in [("A", 240.0), ("B", 3000)] { scene.post(["alertname": name], until: end) }
         scene.stop(during: 60...4000)
-        scene.fire("A", at: 5200)
+        scene.fire("A", at: 5400)
         #expect(scene.pages(until: 6000) == [])
     }
 

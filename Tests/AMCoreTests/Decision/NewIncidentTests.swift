@@ -87,9 +87,10 @@ import Testing
             ])
     }
 
-    @Test func `an incident that begins between two flushes pages if a silence has ended meanwhile`() {
+    @Test(arguments: [130, 210] as [Int64])
+    func `an incident that begins between two flushes pages if a silence has ended meanwhile`(end: Int64) {
         var scene = EngineScene(.onCall(), firing: "A")
-        scene.set(SilenceDraft("A", 50...130), at: 50)
+        scene.set(SilenceDraft("A", 50...end), at: 50)
         scene.resolve("A", at: 120)
         scene.fire("A", at: 140)
         #expect(scene.pages(until: 600) == ["210 team +A first notification"])
