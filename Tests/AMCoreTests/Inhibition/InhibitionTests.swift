@@ -1,7 +1,8 @@
-import AMCore
 import AMTesting
 import AMText
 import Testing
+
+@testable import AMCore
 
 /// Compares inhibition with a direct evaluation of its rules, and counts the rules that are tried.
 struct InhibitionTests {
@@ -159,5 +160,122 @@ struct InhibitionTests {
         scene.advance(to: 120)
         var reader = StatusReader(scene.value.view(), at: scene.now.wall)
         #expect(reader.status(of: 100).isActive)
+    }
+
+    // MARK: Alerts that come and go
+
+    /// An alert is collected within ten seconds of its end.
+    private static func collecting(_ rules: [InhibitRule]) -> EngineScene {
+        var settings = Settings.simple(groupBy: .names([]))
+        settings.inhibitRules = rules
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.alertGCInterval = .seconds(5)
+        return EngineScene(settings, options: options)
+    }
+
+    private static func rule(equal: [String]) throws -> InhibitRule {
+        InhibitRule(
+            source: [try matcher("sev", .equal, "crit")], target: [try matcher("sev", .equal, "warn")],
+            equal: equal)
+    }
+
+    /// The values that the inhibited alerts have for a label.
+    private static func inhibited(_ name: String, _ scene: EngineScene) -> Set<String> {
+        let view = scene.value.view()
+        var reader = StatusReader(view, at: scene.now.wall)
+        let slots = view.alerts.indices.filter { reader.status(of: $0).inhibitedBy != nil }
+        return Set(slots.compactMap { view.alerts[$0] }.map { view.labels.set($0.labels)[name] ?? "" })
+    }
+
+    @Test(arguments: 0..<4)
+    func `the rules hold while alerts are collected and others take their places`(seed: UInt64) throws {
+        var random = SeededRandom(seed: seed)
+        let rules = try (0..<6).map { number in
+            InhibitRule(
+                source: try Self.randomMatchers(&random), target: try Self.randomMatchers(&random),
+                equal: [["host"], ["host"], ["app", "zone"]][number % 3])
+        }
+        var scene = Self.collecting(rules)
+        for step in 0..<12 {
+            for i in 0..<5 {
+                let end = scene.seconds + Double(Int.random(in: 1..<40, using: &random))
+                scene.post(Self.randomLabels(&random, 5 * step + i), until: end)
+            }
+            #expect(Self.faults(scene).first == nil)
+            scene.advance(to: scene.seconds + 10)
+        }
+    }
+
+    @Test func `each of many hosts is inhibited by its own source only, and ended sources use no memory`()
+        throws
+    {
+        var scene = Self.collecting([try Self.rule(equal: ["host"])])
+        let hosts = (0..<150).map { "\($0)" }
+        for host in hosts { scene.post(["sev": "warn", "host": host], until: 1_000) }
+        var lasting = Set<String>()
+        for wave in 0..<3 {
+            for (i, host) in hosts.enumerated() where !lasting.contains(host) {
+                if i % 4 == wave { lasting.insert(host) }
+                scene.post(["sev": "crit", "host": host], until: i % 4 == wave ? 1_000 : scene.seconds + 1)
+            }
+            #expect(Self.inhibited("host", scene) == Set(hosts))
+            scene.advance(to: scene.seconds + 15)
+            #expect(Self.inhibited("host", scene) == lasting)
+        }
+        let table = scene.value.view().inhibition
+        #expect(table.bucketCount == lasting.count && table.buckets.count <= hosts.count)
+    }
+
+    @Test func `targets that come and go use no memory`() throws {
+        var scene = Self.collecting([try Self.rule(equal: [])])
+        let sizes = (1...3).map { wave in
+            scene.post(["sev": "warn"], until: scene.seconds + 1)
+            scene.advance(to: 15 * Double(wave))
+            return scene.value.view().inhibition.targetSets.count
+        }
+        #expect(Set(sizes).count == 1)
+    }
+
+    @Test func `a source without an equal label inhibits only the targets that lack it too`() throws {
+        var scene = Self.collecting([try Self.rule(equal: ["host"])])
+        for severity in ["crit", "warn"] { scene.post(["sev": severity]) }
+        for i in 0..<300 { scene.post(["sev": "warn", "host": "\(i)"]) }
+        #expect(Self.inhibited("host", scene) == [""])
+    }
+
+    @Test func `one source serves many rules with different equal labels`() throws {
+        let apps = (0..<100).map { "\($0)" }
+        var scene = Self.collecting(
+            try apps.map {
+                InhibitRule(
+                    source: [try Self.matcher("sev", .equal, "crit")],
+                    target: [try Self.matcher("app", .equal, $0)], equal: ["l" + $0])
+            })
+        scene.post(["sev": "crit"])
+        for app in apps { scene.post(["app": app]) }
+        #expect(Self.inhibited("app", scene) == Set(apps))
+    }
+
+    enum Edit: CaseIterable { case source, target, equal }
+
+    @Test(arguments: Edit.allCases) func `a reload applies each change of a rule`(edit: Edit) throws {
+        var scene = Self.collecting([try Self.rule(equal: ["zone"])])
+        for severity in ["crit", "warn"] { scene.post(["sev": severity]) }
+        #expect(Self.inhibited("sev", scene) == ["warn"])
+        var settings = scene.value.settings
+        switch edit {
+        case .source: settings.inhibitRules[0].source = [try Self.matcher("sev", .equal, "other")]
+        case .target: settings.inhibitRules[0].target = [try Self.matcher("sev", .equal, "other")]
+        case .equal: settings.inhibitRules[0].equal = ["sev"]
+        }
+        scene.turn([.reload(settings, generation: 1)])
+        #expect(Self.inhibited("sev", scene) == [])
+    }
+
+    @Test func `a manual page that matches both sides is not inhibited by an alert that does too`() throws {
+        var scene = Self.collecting([try InhibitRule("ManualPage|A", inhibits: "ManualPage|A|B")])
+        for name in ["A", "B"] { scene.post(["alertname": name]) }
+        scene.post(["alertname": ManualPage.alertname, ManualPage.idLabel: "1"])
+        #expect(Self.inhibited("alertname", scene) == ["B"])
     }
 }
