@@ -123,7 +123,7 @@ import Testing
     }
 
     @Test func `clock times have five characters and end at 24 hours`() {
-        let texts = ["23:59", "24:01", "1:000", "00:60", "25:00", "00-30", "٠٠:٠٠"]
+        let texts = ["23:59", "24:01", "1:000", "00:60", "25:00", "00-30", "0::00", "٠٠:٠٠"]
         let got = texts.map { text in
             do throws(TimeIntervalError) {
                 return TimeInterval.clockText(try TimeInterval.parseTimeRange(start: "00:00", end: text).end)
@@ -132,6 +132,15 @@ import Testing
             }
         }
         #expect(got == ["23:59"] + texts.dropFirst().map { "couldn't parse timestamp \($0), invalid format" })
+    }
+
+    @Test func `a calendar joins adjacent periods, and cuts them at its ends`() {
+        var element = TimeInterval()
+        element.times = [.init(begin: 0, end: 60), .init(begin: 1_380, end: 1_440)]
+        func hour(_ number: Int64) -> Timestamp { .epoch + .hours(number) }
+        let periods = NamedTimeInterval(name: "night", elements: [element]).activePeriods(
+            in: hour(0)..<hour(48))
+        #expect(periods == [hour(0)..<hour(1), hour(23)..<hour(25), hour(47)..<hour(48)])
     }
 
     @Test func `an interval without elements is never active, and one active element is enough`() throws {
