@@ -1,6 +1,7 @@
-import AMCore
 import AMText
 import Testing
+
+@testable import AMCore
 
 /// What a node concludes about a receiver when its peers notify that receiver too.
 struct PeerKnowledgeTests {
@@ -23,6 +24,23 @@ struct PeerKnowledgeTests {
         scene.turn(0, [.log(peer.entry(at: pagedAt, firing: "A")), .log(amended)])
         scene.run(to: 200)
         #expect(scene.notifications.map(\.notification.names) == (pages ? ["+A"] : []))
+    }
+
+    /// The second peer knows of a failed attempt at 60.
+    @Test func `a new node counts the steps from the earliest start that a peer knows`() {
+        var scene = ClusterScene(.onCall(steps: [.to("backup", after: 200)]))
+        scene.run(to: 130)
+        scene.add(peers: [1])
+        var entry = EngineScene(scene.settings).entry(at: 125, firing: "A")
+        entry.reason = .firstNotification
+        for since in [125.0, 60] {
+            entry.escalation = LoggedEscalation(
+                route: 0, deliveredAt: scene.wall(125), since: scene.wall(since))
+            scene.turn(0, [.log(entry)])
+        }
+        scene.post(["alertname": "A"], from: 50, until: 9_000, to: [0])
+        scene.run(to: 280)
+        #expect(scene.notifications.map { "\(Int($0.at)) \($0.notification.receiver)" } == ["260 backup"])
     }
 
     /// The peer never had `A`, or has reported its end while this node was stopped. An Alertmanager gives no

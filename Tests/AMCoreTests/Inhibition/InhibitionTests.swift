@@ -249,10 +249,10 @@ struct InhibitionTests {
             try apps.map {
                 InhibitRule(
                     source: [try Self.matcher("sev", .equal, "crit")],
-                    target: [try Self.matcher("app", .equal, $0)], equal: ["l" + $0])
+                    target: [try Self.matcher("app", .equal, $0)], equal: ["host", "l" + $0])
             })
-        scene.post(["sev": "crit"])
-        for app in apps { scene.post(["app": app]) }
+        for host in ["a", "b", "c"] { scene.post(["sev": "crit", "host": host]) }
+        for app in apps { scene.post(["app": app, "host": "a"]) }
         #expect(Self.inhibited("app", scene) == Set(apps))
     }
 
