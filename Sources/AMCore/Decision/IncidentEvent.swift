@@ -52,7 +52,7 @@ enum IncidentEvent {
             var next =
                 Decision.entry(replacing: known, of: known.timestamp, after: ends, pagesEachIncident: true)
                 ?? known
-            // Scene: `a rollout keeps a timer that began with the failed attempt of another node`
+            // Scene: `a new node counts the steps from the earliest start that a peer knows`
             if let logged = copy.escalation { next.backdateEscalation(to: logged.since, route: logged.route) }
             return next == known ? [] : [next]
         case .resolvedByHand(let slots):
