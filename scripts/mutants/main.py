@@ -105,11 +105,13 @@ def run(options: argparse.Namespace, ledger: Ledger) -> int:
         {number for case in result.baselines.values() for number in case.differing} if result else set()
     )
     # With only some tests, a mutant that they miss may still be noticed by another.
-    ledger.survivors |= selected.keys() if not options.tests.pattern else set()
-    ledger.survivors -= noticed.keys()
+    if not options.tests.pattern:
+        ledger.survivors |= selected.keys() - noticed.keys()
+    # What only a long test notices still survives `make test`, and is accepted as "elsewhere".
+    if not options.long:
+        ledger.survivors -= noticed.keys()
     ledger.save()
     open_count = print_report(selected, noticed, differing, accepted, options.verbose)
-    # A long test is one of the reasons for an entry.
     prune(accepted, set() if options.long else {selected[number].key for number in noticed})
     return 1 if open_count else 0
 
