@@ -17,7 +17,7 @@ struct ResolvedAlerts: Sendable {
     private var mutedOn: [AlertSlot: [UInt64]] = [:]
     /// For each long log entry, a cached set of the alerts whose resolution the receiver is waiting for.
     /// Otherwise a post with thousands of resolved alerts would search the entry's lists for each of them.
-    private var openAlerts: [LogKey: (timestamp: Timestamp, hashes: Set<UInt64>)] = [:]
+    private(set) var openAlerts: [LogKey: (timestamp: Timestamp, hashes: Set<UInt64>)] = [:]
     private static let longEntry = 64
 
     init(_ options: EngineOptions) { retention = options.retention }

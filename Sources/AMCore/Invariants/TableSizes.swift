@@ -10,6 +10,9 @@ package struct TableSizes: Sendable, Equatable {
     package var silences: Int
     package var expiredSilenceIDs: Int
     package var logEntries: Int
+    /// The log keys that have a cached set of open alerts, and those with recently replaced resolutions.
+    package var cachedLogEntries: Int
+    package var replacedLogEntries: Int
     package var labels: Int
     /// The groups and the silences that on-call watches.
     package var groupWatches: Int
@@ -33,6 +36,8 @@ extension Alertmanager {
             deliveries: attempts.inFlight.count,
             timers: timers.count, silences: tables.silences.count,
             expiredSilenceIDs: tables.silences.expiredIDs.count, logEntries: tables.notificationLog.count,
+            cachedLogEntries: resolvedAlerts.openAlerts.count,
+            replacedLogEntries: tables.replacedResolutions.byKey.count,
             labels: tables.labels.live, groupWatches: onCall.watches.keyHashes.count,
             silenceWatches: onCall.silenceWatches.count,
             handoverNotices: handovers.owed.count { !$0.notice.isChange },

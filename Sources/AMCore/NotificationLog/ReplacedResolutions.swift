@@ -12,7 +12,7 @@ struct LoggedResolution: Sendable {
 /// notification, and a peer may send several while this node waits for its position.
 struct ReplacedResolutions: Sendable {
     /// Oldest first. No list is empty.
-    private var byKey: [LogKey: [LoggedResolution]] = [:]
+    private(set) var byKey: [LogKey: [LoggedResolution]] = [:]
     private var expiries: TimeOrderedQueue<SteadyTime, LogKey> = TimeOrderedQueue()
 
     subscript(key: LogKey) -> [LoggedResolution] { byKey.isEmpty ? [] : byKey[key] ?? [] }
