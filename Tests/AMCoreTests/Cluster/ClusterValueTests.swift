@@ -44,4 +44,26 @@ import Testing
         let sent = try ClusterCodec.decodeSilences(queue.next(bytes: 1 << 20).flatMap(\.bytes))
         #expect(sent.map { "\($0.id) \($0.comment)" } == ["a second", "b first"] && queue.isEmpty)
     }
+
+    private static func record(_ id: String) -> StreamUpdateQueue.Record {
+        let start = EngineScene.epoch.wall
+        let silence = Silence(
+            id: id, matcherSets: [[]], startsAt: start, endsAt: start, updatedAt: start, expiresAt: start)
+        return StreamUpdateQueue.Record(.silence(silence))
+    }
+
+    @Test func `updates that do not fit into a batch leave with the next ones`() {
+        var queue = StreamUpdateQueue()
+        for id in ["a", "a", "b", "c"] { queue.add(Self.record(id)) }
+        let batches = (0..<3).map { _ in queue.next(bytes: 1).map(\.subject) }
+        #expect(batches == ["a", "b", "c"].map { [Self.record($0).subject] } && queue.isEmpty)
+    }
+
+    @Test func `later updates for an unreachable node are relayed too`() {
+        var outbox = Outbox(node: NodeName("b"), kind: .silences)
+        outbox.add(Self.record("a"))
+        outbox.startRelaying()
+        outbox.add(Self.record("b"))
+        #expect(outbox[.relayed].queue.all.map(\.subject) == ["a", "b"].map { Self.record($0).subject })
+    }
 }

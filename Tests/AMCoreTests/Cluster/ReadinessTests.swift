@@ -1,4 +1,5 @@
 import AMCore
+import AMGossip
 import AMText
 import Testing
 
@@ -162,5 +163,24 @@ import Testing
         scene.lookupsTimeOut = false
         scene.run(to: 150)
         #expect(scene.comments(at: 1) == ["c"] && scene.faults == [] && Self.warnings(scene) == [0, 0])
+    }
+
+    @Test func `while lookups time out a node whose journal has no silence pages too`() {
+        var scene = ClusterScene(.simple(wait: 20), count: 2)
+        scene.kill(1)
+        scene.post(["alertname": "A"], until: 1000, to: [0])
+        scene.lookupsTimeOut = true
+        scene.restart(0)
+        scene.run(to: 30)
+        #expect(scene.sent == ["25 a +A -"])
+    }
+
+    @Test func `a turn says that the node lacks the cluster's state`() {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        let gossip = GossipSettings(name: NodeName("a"), advertised: ClusterScene.endpoint(0))
+        options.cluster = ClusterSettings(gossip: gossip, peers: ["b:9094"])
+        var scene = EngineScene(.simple(), options: options)
+        let turn = scene.step([.wake])
+        #expect(!turn.hasClusterState)
     }
 }

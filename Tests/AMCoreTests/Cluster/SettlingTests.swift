@@ -158,4 +158,40 @@ import Testing
         scene.run(to: 30)
         #expect(scene.notifications.count == 1 && scene.faults == [])
     }
+
+    @Test(arguments: [false, true], [false, true])
+    func `a flush that was held follows the time intervals and labels of a reload`(
+        isMutedNow: Bool, usesActiveIntervals: Bool
+    ) {
+        func settings(isMuted: Bool) -> Settings {
+            var settings = Settings.simple(wait: 1, interval: 60) { $0.labels = ["muted": "\(isMuted)"] }
+            if isMuted, usesActiveIntervals { settings.route.activeTimeIntervals = ["never"] }
+            if isMuted, !usesActiveIntervals { settings.route.muteTimeIntervals = ["always"] }
+            settings.timeIntervals = [
+                NamedTimeInterval(name: "always", elements: [TimeInterval()]),
+                NamedTimeInterval(name: "never", elements: []),
+            ]
+            return settings
+        }
+        var scene = ClusterScene(settings(isMuted: !isMutedNow))
+        scene.add(peers: [])
+        scene.post(["alertname": "A"], until: 1000, to: [0])
+        scene.run(to: 3.5)
+        scene.turn(0, [.reload(settings(isMuted: isMutedNow), generation: 1)])
+        scene.run(to: 12)
+        #expect(scene.sent == (isMutedNow ? [] : ["10 a +A -"]))
+        #expect(scene.notifications.allSatisfy { $0.notification.routeLabels == ["muted": "false"] })
+    }
+
+    @Test func `a flush that was held follows the repeat_interval of a reload`() {
+        var scene = ClusterScene(.simple(wait: 1, interval: 2, repeatAfter: 8))
+        scene.add(peers: [])
+        scene.post(["alertname": "A"], until: 1000, to: [0])
+        scene.run(to: 11)
+        scene.restart(0)
+        scene.run(to: 15.5)
+        scene.turn(0, [.reload(.simple(wait: 1, interval: 2), generation: 1)])
+        scene.run(to: 25)
+        #expect(scene.sent == ["10 a +A -"])
+    }
 }

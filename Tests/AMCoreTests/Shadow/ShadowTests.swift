@@ -124,4 +124,28 @@ import Testing
         scene.run(to: 90)
         #expect(scene.cluster.sent[before...].map { $0.drop { $0 != "+" } } == ["+ -A"])
     }
+
+    @Test func `a promoted shadow sends an owed resolved notification that no sender repeats`() {
+        var scene = ShadowScene()
+        scene.fire("A")
+        scene.run(to: 25)
+        for member in ShadowScene.members { scene.cluster.kill(member) }
+        scene.resolve("A")
+        scene.run(to: 35)
+        let before = scene.cluster.sent.count
+        scene.promote()
+        scene.run(to: 190)
+        #expect(scene.cluster.sent[before...].map { $0.drop { $0 != "+" } } == ["+ -A"])
+    }
+
+    @Test func `a shadow gives its alerts to no peer`() {
+        var scene = ClusterScene(.simple(), count: 2) { number, options in
+            options.cluster?.sharesAlerts = true
+            if number == 1 { options.shadow = ShadowOptions(warmUp: .zero) }
+        }
+        scene.run(to: 2)
+        scene.post(["alertname": "A"], until: 1_000, to: [1])
+        scene.run(to: 4)
+        #expect(scene.nodes.map(\.value.tableSizes.alerts) == [0, 1])
+    }
 }

@@ -64,4 +64,44 @@ import Testing
         #expect(network.nodes[0].value.view().alertCount == 0)
         #expect(network.nodes[0].value.brokenInvariants() == [])
     }
+
+    @Test func `an end is kept while it waits for its batch`() {
+        var network = SharingNetwork(settings: .simple(wait: 1, interval: 1))
+        for name in ["alpha", "bravo"] {
+            network.add(
+                name,
+                options: {
+                    ($0.alertGCInterval, $0.limits.resolvedResendWait) = (.seconds(1), .zero)
+                    $0.limits.sharing.batchInterval = .seconds(5)
+                })
+        }
+        network.run(to: 21)
+        network.post("A", to: 0, from: 21, until: 900)
+        network.run(to: 21.5)
+        network.post("A", to: 0, from: 21, until: 21.5)
+        network.run(to: 27)
+        #expect(network.nodes[1].disk.alerts.values.allSatisfy { $0.times.endsAt == network.wall(21.5) })
+    }
+
+    @Test func `an end that was lost is kept while the peer's own version fires`() {
+        var network = Self.twoNodes()
+        network.post("B", to: 1, from: 30, until: 400)
+        network.run(to: 31)
+        network.brokenStreams = 1_000
+        network.post("B", to: 0, from: 30, until: 31)
+        network.run(to: 45)
+        network.brokenStreams = 0
+        network.run(to: 52)
+        #expect([0, 1].map { network.names($0).contains("B {}") } == [false, false])
+    }
+
+    @Test func `an early end is kept for a peer that stays away for long`() {
+        var network = Self.twoNodes(resolvedRetention: 20)
+        network.stop(1)
+        Self.post(until: 35, &network)
+        network.run(to: 70)
+        network.start(1)
+        network.run(to: 75)
+        #expect([0, 1].map(network.names) == [[], []])
+    }
 }

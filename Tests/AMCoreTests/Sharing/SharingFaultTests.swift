@@ -160,4 +160,79 @@ import Testing
         network.run(to: 205)
         #expect((0..<2).map { network.listed($0) } == Array(repeating: ["A 20.0 440.0 {}"], count: 2))
     }
+
+    /// The last message of the peer came at second 20, and the group is flushed at 47.
+    @Test func `an expired alert gets extra time as soon as a peer has been silent for 25 seconds`() {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 22))
+        for name in ["alpha", "bravo"] { network.add(name) }
+        network.run(to: 20)
+        network.post("A", to: 1, from: 20, until: 46)
+        network.run(to: 20.5)
+        network.brokenStreams = 1000
+        network.run(to: 49)
+        #expect(network.summaries == ["+1 -0"])
+    }
+
+    @Test func `a node that joins does not end the extra time for an unreachable peer`() {
+        var network = SharingNetwork(settings: .simple(wait: 1, interval: 2))
+        for name in ["alpha", "bravo"] { network.add(name) }
+        network.run(to: 20)
+        network.post("A", to: 1, from: 20, until: 70)
+        network.run(to: 25)
+        network.kill(1)
+        network.run(to: 65)
+        network.add("charlie")
+        network.run(to: 80)
+        #expect(network.summaries == ["+1 -0"])
+    }
+
+    @Test func `a slow clock that is corrected resolves no alert`() {
+        var network = SharingNetwork(settings: .simple(wait: 1, interval: 2))
+        network.add("alpha", skew: .hours(-1))
+        for name in ["bravo", "charlie"] { network.add(name) }
+        network.run(to: 20)
+        network.post("A", to: 1, from: 20, until: 300)
+        network.run(to: 25)
+        let now = Now(wall: network.wall(25 - 3_600), steady: SteadyTime(nanoseconds: 26_000_000_000))
+        var engine = network.nodes[0].value
+        #expect(abs(engine.turn([.wake], at: now).clockCorrection.inSeconds - 3_600) < 1)
+        network.setClock(0, ahead: .zero)
+        network.run(to: 45)
+        #expect(network.summaries == ["+1 -0"])
+    }
+
+    @Test func `in classic mode a node takes only the alerts with valid label names`() {
+        var network = SharingNetwork()
+        network.add("alpha")
+        network.add("bravo", options: { $0.dialect = .classic })
+        network.run(to: 5)
+        network.post(["alertname": "A"], to: 0)
+        network.post(["alertname": "B", "not valid": "1"], to: 0)
+        network.run(to: 6)
+        #expect(network.names(1) == ["A {}"])
+    }
+
+    @Test(arguments: [false, true])
+    func `a node exits once, as soon as its peer has the last change`(isDiskSlow: Bool) {
+        var scene = ClusterScene(.simple(), count: 2) { $1.cluster?.sharesAlerts = true }
+        scene.run(to: 2)
+        let post = Input.alerts(
+            AlertBatch(alerts: [PlainAlert(labels: ["alertname": "A"])], now: scene.wall(2)), scene.request())
+        guard isDiskSlow else {
+            scene.turn(1, [post, .stop])
+            scene.run(to: 6)
+            #expect(scene.nodes[1].hasLeftAt ?? 6 < 4 && scene.nodes[0].value.tableSizes.alerts == 1)
+            return
+        }
+        // The commit takes three seconds, and the peer has not yet confirmed the record when the scene ends.
+        var engine = scene.nodes[1].value
+        for tenth: Int64 in 0...30 {
+            let elapsed = GoDuration.milliseconds(2_000 + 100 * tenth)
+            let now = Now(
+                wall: ClusterScene.epoch.wall + elapsed, steady: ClusterScene.epoch.steady + elapsed)
+            let turn = engine.turn(
+                tenth == 0 ? [post, .stop] : [.wake], at: now, durableUpTo: tenth < 30 ? 0 : .max)
+            #expect(!turn.effects.contains { if case .hasLeft = $0 { true } else { false } })
+        }
+    }
 }

@@ -185,4 +185,175 @@ import Testing
         #expect(scene.value.brokenInvariants() == [])
         #expect(scene.disk.alerts.values.allSatisfy { $0.groups.count == 1 })
     }
+
+    @Test func `the end of an alert of a removed route is reported by the group that it joins`() {
+        let plain = Settings.simple(interval: 60, groupBy: .names([]))
+        var scene = EngineScene(withChild(plain, equal("alertname", "A")), firing: "A", "B")
+        scene.resolve("A", at: 5)
+        scene.turn([.reload(plain, generation: 1)])
+        #expect(scene.pages(until: 100, after: 2).map { $0.contains("-A") } == [true])
+    }
+
+    enum Interruption: CaseIterable { case reload, crash, rewriteAndCrash, stop }
+
+    @Test(arguments: Interruption.allCases)
+    func `ends are reported although their alerts were still changing groups`(interruption: Interruption) {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.limits.slice = 1
+        var scene = EngineScene(.simple(interval: 60, groupBy: .names([])), options: options)
+        for name in ["A", "B", "C"] { scene.fire(name, at: 0) }
+        for name in ["A", "B", "C"] { scene.resolve(name, at: 5) }
+        let regrouped = Settings.simple(interval: 60, groupBy: .names(["team"]))
+        scene.turn([.reload(regrouped, generation: 1)])
+        switch interruption {
+        case .reload: scene.turn([.reload(withChild(regrouped, equal("team", "other")), generation: 2)])
+        case .crash: break
+        case .rewriteAndCrash: scene.turn([.journal(failure: "full"), .journal(failure: nil)])
+        case .stop: scene.turn([.stop])
+        }
+        if interruption != .reload { scene.restart() }
+        scene.advance(to: 300)
+        #expect(
+            scene.notifications.map(\.notification.page) == [
+                "team +A+B+C first notification", "team -A-B-C all alerts resolved",
+            ])
+    }
+
+    @Test func `reloads do not keep the labels of former matchers`() {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        (options.limits.slice, options.limits.labelsBeforeReuse) = (1, 1)
+        var scene = EngineScene(.simple(), options: options)
+        for name in ["A", "B"] { scene.fire(name, at: 0) }
+        var counts: Set<Int> = []
+        for generation in 1...4 {
+            var settings = withChild(.simple(), equal("team", "\(generation)"))
+            settings.inhibitRules = [
+                InhibitRule(
+                    source: equal("source", "\(generation)"), target: equal("target", "\(generation)"),
+                    equal: [])
+            ]
+            // The first preparation belongs to a reload that has been given up.
+            for _ in 0..<2 { scene.turn([.prepareReload(settings, generation: generation, part: 0)]) }
+            scene.turn([.reload(settings, generation: generation)])
+            counts.insert(scene.value.tableSizes.labels)
+        }
+        #expect(counts.count == 1)
+    }
+
+    @Test func `a prepared reload gives each alert its new route`() {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.limits.slice = 1
+        var scene = EngineScene(.onCall(), options: options)
+        for name in ["A", "B"] { scene.fire(name, at: 0) }
+        let settings = withChild(.onCall(), equal("alertname", "A")) { $0.receiver = "backup" }
+        for part in 0..<2 { scene.turn([.prepareReload(settings, generation: 1, part: part)]) }
+        scene.turn([.reload(settings, generation: 1)])
+        #expect(
+            scene.pages(until: 20, after: 0).sorted() == [
+                "10 backup +A first notification", "10 team +B first notification",
+            ])
+    }
+
+    @Test func `a source of a removed inhibition rule can end, and mutes nothing by another rule`() {
+        func settings(source: String) -> Settings {
+            var settings = Settings.simple()
+            settings.inhibitRules = [
+                InhibitRule(source: equal("alertname", source), target: equal("alertname", "A"), equal: [])
+            ]
+            return settings
+        }
+        var scene = EngineScene(settings(source: "B"), firing: "A", "B")
+        scene.advance(to: 5)
+        scene.turn([.reload(settings(source: "C"), generation: 1)])
+        scene.fire("B", at: 5)
+        scene.resolve("B", at: 7)
+        #expect(
+            scene.pages(until: 20, after: 2) == [
+                "5 team +A first notification", "10 team -B all alerts resolved",
+            ])
+    }
+
+    @Test func `a reload that adds notify_handover announces the next handover`() {
+        var scene = EngineScene(.onCall())
+        scene.turn([.wake])
+        scene.advance(to: 20)
+        scene.turn([.reload(.onCall(integration: { $0.notifyHandover = true }), generation: 1)])
+        scene.advance(to: 310)
+        #expect(scene.notifications.map { "\($0.at) \($0.notification.receiver)" } == ["300.0 two"])
+    }
+
+    @Test func `a group keeps its receiver when another route is inserted before its own`() {
+        let settings = withChild(.onCall(), equal("alertname", "A")) { $0.receiver = "backup" }
+        var scene = EngineScene(settings, firing: "A")
+        scene.advance(to: 20)
+        var longer = withChild(.onCall(), equal("alertname", "B")) { $0.receiver = "all" }
+        longer.route.children += settings.route.children
+        scene.turn([.reload(longer, generation: 1)])
+        scene.resolve("A", at: 30)
+        #expect(scene.pages(until: 200) == ["120 backup -A all alerts resolved"])
+    }
+
+    @Test func `an owed page is not sent again because a reload changes its group`() {
+        var scene = EngineScene(.simple(wait: 10))
+        scene.post(["alertname": "A"], until: 5)
+        scene.restart(after: 12)
+        scene.advance(to: 20)
+        scene.turn([.reload(.simple(wait: 10, groupBy: .names([])), generation: 1)])
+        scene.advance(to: 60)
+        #expect(scene.notifications.map(\.notification.page) == ["team +A first notification"])
+    }
+
+    @Test func `an edit does not page for an ended alert whose attempts have all failed`() {
+        var scene = EngineScene(.simple(interval: 60), firing: "A")
+        scene.respond = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        scene.resolve("A", at: 1.1)
+        scene.respond = { _ in .delivered(keep: nil) }
+        var edited = Settings.simple(interval: 60)
+        edited.receivers[0].integrations[0].settingsHash = 7
+        scene.turn([.reload(edited, generation: 1)])
+        #expect(scene.pages(until: 100, after: 1) == [])
+    }
+
+    @Test func `notify_missed reports the end of a page that a reload has interrupted`() {
+        var settings = Settings.simple(interval: 60)
+        settings.receivers[0].integrations[0].notifyMissed = true
+        var scene = EngineScene(settings, firing: "A")
+        scene.respond = { _ in nil }
+        scene.resolve("A", at: 2)
+        settings.receivers[0].integrations[0].settingsHash = 7
+        scene.turn([.reload(settings, generation: 1)])
+        scene.respond = { _ in .delivered(keep: nil) }
+        scene.restart()
+        scene.advance(to: 200)
+        #expect(scene.notifications.last?.notification.alerts.map(\.isResolved) == [true])
+    }
+
+    @Test func `a removed integration gets no end that was waiting for the node's position`() {
+        var scene = ClusterScene(.simple(), count: 2) { _, options in
+            options.cluster?.settleTimeout = .zero
+            options.cluster?.peerTimeout = .seconds(3)
+        }
+        scene.run(to: 1)
+        scene.post(["alertname": "A"], until: 1000, to: [1])
+        scene.run(to: 6)
+        scene.post(["alertname": "A"], until: 6, to: [1])
+        scene.run(to: 8)
+        var settings = Settings.simple()
+        settings.receivers[0].integrations = []
+        scene.turn(1, [.reload(settings, generation: 1)])
+        scene.run(to: 15)
+        #expect(scene.sent == ["5 b +A -"])
+    }
+
+    @Test func `the trace of a flush ends when its route is removed`() {
+        var settings = Settings.simple(wait: 5, interval: 60)
+        settings.tracedFraction = 1
+        var scene = EngineScene(settings, firing: "A")
+        scene.respond = { _ in nil }
+        scene.advance(to: 6)
+        let before = scene.spans.count
+        (settings.route.groupBy, settings.route.groupWait) = (.names([]), .seconds(60))
+        scene.turn([.reload(settings, generation: 1)])
+        #expect(scene.spans[before...].contains { $0.name.hasSuffix("flush") })
+    }
 }

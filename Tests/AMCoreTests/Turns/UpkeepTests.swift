@@ -127,4 +127,44 @@ import Testing
         #expect(scene.value.counters.suppressed[.activeTimeInterval] == 1)
         #expect(scene.value.counters.suppressed[.muteTimeInterval] == 2)
     }
+
+    @Test func `outdated timers are removed, and the others still fire`() {
+        var scene = EngineScene(.simple(interval: 1_000), firing: "A")
+        scene.resolve("A", at: 2)
+        for round in 0..<200 {
+            scene.post(["alertname": "B\(round)"], from: -100, until: -50)
+            scene.advance(to: scene.seconds + 0.01)
+        }
+        #expect(scene.value.tableSizes.timers <= 150)
+        #expect(scene.pages(until: 1_010) == ["1001 team -A all alerts resolved"])
+    }
+
+    @Test func `the timer of a former group does not flush the next one early`() {
+        var scene = EngineScene(.simple(interval: 60), firing: "A")
+        scene.resolve("A", at: 0.5)
+        scene.fire("B", at: 10)
+        scene.resolve("B", at: 20)
+        #expect(
+            scene.pages(until: 80) == ["11 team +B first notification", "71 team -B all alerts resolved"])
+    }
+
+    @Test func `Alertmanager's files are not written unless that is asked for`() {
+        var scene = ClusterScene(.simple())
+        scene.add(peers: []) { $0.maintenanceInterval = .seconds(1) }
+        scene.run(to: 2)
+        scene.turn(0, [.stop])
+        #expect(scene.nodes[0].exports.isEmpty)
+    }
+
+    @Test func `a turn says that a sender waits, and a slow disk that catches up releases it`() {
+        var scene = EngineScene(.simple())
+        let alert = PlainAlert(labels: ["alertname": "A"], endsAt: scene.wall(240))
+        let batch = AlertBatch(alerts: [alert], now: scene.now.wall)
+        let waiting = scene.step([.alerts(batch, scene.request())], durableUpTo: 0)
+        let stillWaits = scene.step([.diskLag(.notifications)], durableUpTo: 0).hasWaitingSender
+        #expect(waiting.hasWaitingSender && stillWaits)
+        let request = scene.request()
+        scene.turn([.alerts(batch, request)])
+        #expect(scene.replies[request] != nil)
+    }
 }
