@@ -6,9 +6,11 @@ import Testing
 @Suite struct QueuedEndTests {
     /// Two nodes at second 30, which know 40 alerts. A link has room for a few, and nothing but sharing keeps a
     /// resolved alert. The alerts were posted to the first node.
-    private static func twoNodes(retention: Int64 = 9_000, resolvedRetention: Int64 = 3_600) -> SharingNetwork
-    {
-        var network = SharingNetwork(settings: .simple(wait: 1, interval: 5))
+    private static func twoNodes(
+        retention: Int64 = 9_000, resolvedRetention: Int64 = 3_600,
+        settings: Settings = .simple(wait: 1, interval: 5)
+    ) -> SharingNetwork {
+        var network = SharingNetwork(settings: settings)
         for name in ["alpha", "bravo"] {
             network.add(
                 name,
@@ -65,8 +67,15 @@ import Testing
         #expect(network.nodes[0].value.brokenInvariants() == [])
     }
 
+    /// No log entry can tell a peer of an end.
+    private static var withoutIntegrations: Settings {
+        var settings = Settings.simple(wait: 1, interval: 1)
+        settings.receivers[0].integrations = []
+        return settings
+    }
+
     @Test func `an end is kept while it waits for its batch`() {
-        var network = SharingNetwork(settings: .simple(wait: 1, interval: 1))
+        var network = SharingNetwork(settings: Self.withoutIntegrations)
         for name in ["alpha", "bravo"] {
             network.add(
                 name,
@@ -96,7 +105,7 @@ import Testing
     }
 
     @Test func `an early end is kept for a peer that stays away for long`() {
-        var network = Self.twoNodes(resolvedRetention: 20)
+        var network = Self.twoNodes(resolvedRetention: 20, settings: Self.withoutIntegrations)
         network.stop(1)
         Self.post(until: 35, &network)
         network.run(to: 70)

@@ -282,15 +282,16 @@ import Testing
         #expect(scene.notifications.map { "\($0.at) \($0.notification.receiver)" } == ["300.0 two"])
     }
 
-    @Test func `a group keeps its receiver when another route is inserted before its own`() {
-        let settings = withChild(.onCall(), equal("alertname", "A")) { $0.receiver = "backup" }
+    @Test func `a group keeps its escalation when another route is inserted before its own`() {
+        let settings = withChild(.onCall(), equal("alertname", "A")) {
+            $0.escalation = [.to("backup", after: 50)]
+        }
         var scene = EngineScene(settings, firing: "A")
         scene.advance(to: 20)
         var longer = withChild(.onCall(), equal("alertname", "B")) { $0.receiver = "all" }
         longer.route.children += settings.route.children
         scene.turn([.reload(longer, generation: 1)])
-        scene.resolve("A", at: 30)
-        #expect(scene.pages(until: 200) == ["120 backup -A all alerts resolved"])
+        #expect(scene.pages(until: 200) == ["60 backup +A not acknowledged"])
     }
 
     @Test func `an owed page is not sent again because a reload changes its group`() {

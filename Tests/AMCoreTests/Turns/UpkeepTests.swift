@@ -163,8 +163,7 @@ import Testing
         let waiting = scene.step([.alerts(batch, scene.request())], durableUpTo: 0)
         let stillWaits = scene.step([.diskLag(.notifications)], durableUpTo: 0).hasWaitingSender
         #expect(waiting.hasWaitingSender && stillWaits)
-        let request = scene.request()
-        scene.turn([.alerts(batch, request)])
-        #expect(scene.replies[request] != nil)
+        scene.post(["alertname": "B"])
+        #expect(scene.replies.count == 2)
     }
 }
