@@ -263,7 +263,112 @@ struct HeartbeatTests {
         #expect(scene.lastSeen == scene.wall(10))
     }
 
+    @Test func `a timeout below a minute is kept to the second`() throws {
+        var scene = Self.scene(try Self.job(20))
+        scene.beat(at: 10)
+        scene.advance(to: 40)
+        #expect(scene.pages == ["31.0 fires since 30.0"])
+    }
+
+    @Test func `the wait for the first beat is written once`() throws {
+        var scene = Self.scene(try Self.job())
+        scene.advance(to: 90)
+        #expect(scene.disk.logEntries.values.map(\.timestamp) == [scene.wall(0)])
+    }
+
+    @Test func `a name that is used again has its last beat`() throws {
+        var scene = Self.scene(try Self.job())
+        scene.beat(at: 10)
+        scene.turn([.reload(.watching([]), generation: 1)])
+        scene.advance(to: 2_000)
+        scene.turn([.reload(.watching([try Self.job()]), generation: 2)])
+        #expect(scene.lastSeen == scene.wall(10))
+    }
+
+    @Test(arguments: [("", 600.0), ("alertname=Watchdog", 610)])
+    func `a reload gives senders new time only for new matchers, and takes none away`(
+        matchers: String, second: Double
+    ) throws {
+        var scene = Self.scene(try Self.job())
+        scene.beat(at: 0)
+        scene.restart(after: 500)
+        scene.advance(to: 510)
+        var changed = try Self.job(100, matchers)
+        changed.annotations = ["summary": "No backup."]
+        scene.turn([.reload(.watching([changed]), generation: 1)])
+        scene.advance(to: 620)
+        #expect(scene.pages == ["\(second) fires since 100.0"])
+    }
+
     // MARK: Peers
+
+    @Test(arguments: [false, true])
+    func `the end of an earlier alert does not end the one that a peer raises`(restarts: Bool) throws {
+        var scene = Self.scene(try Self.job(200))
+        scene.advance(to: 210)
+        if restarts { scene.restart() }
+        scene.beat(at: 220)
+        scene.advance(to: 250)
+        scene.post(try Self.job().alertLabels, from: 250, until: 900)
+        scene.advance(to: 400)
+        #expect(scene.pages.map { $0.hasSuffix("resolved") } == [false, true, false])
+    }
+
+    @Test func `the late end of an earlier alert does not put off the next post`() throws {
+        var scene = Self.scene(try Self.job())
+        scene.advance(to: 130)
+        scene.post(try Self.job().alertLabels, from: 20, until: 50)
+        scene.advance(to: 165)
+        #expect(scene.missing != nil)
+    }
+
+    @Test func `a node that has just started does not wait if a peer has notified of the alert`() throws {
+        var (scene, peer) = (Self.scene(try Self.job()), Self.scene(try Self.job()))
+        peer.advance(to: 150)
+        scene.restart(after: 150)
+        #expect(scene.missing == nil)
+        let log = ClusterSnapshot(silences: [], entries: peer.value.tables.notificationLog.all)
+        scene.turn([.mesh(PeerState(decoding: log.encoded()), isJoin: false)])
+        #expect(scene.missing?.startsAt == scene.wall(100))
+    }
+
+    @Test func `a node that has only the log continues an alert that began after the last beat`() throws {
+        var scene = Self.scene(try Self.job())
+        scene.beat(at: 10)
+        scene.advance(to: 120)
+        (scene.disk.alerts, scene.disk.groups) = ([:], [:])
+        scene.restart()
+        #expect(scene.missing?.startsAt == scene.wall(110))
+    }
+
+    @Test func `an empty node ends the alert whose resolved notification its peer could not send`() throws {
+        var scene = ClusterScene(.watching([try Self.job()]), count: 2)
+        scene.respond = { node, sent, _ in
+            node == 0 && sent.alerts[0].isResolved ? nil : .delivered(keep: nil)
+        }
+        scene.run(to: 130)
+        scene.turn(0, [.beat("job", scene.request())])
+        scene.replace(1)
+        scene.run(to: 150)
+        scene.kill(0)
+        scene.run(to: 200)
+        #expect(
+            scene.notifications.filter { $0.node == 1 }.map { $0.notification.alerts[0].isResolved } == [true]
+        )
+    }
+
+    @Test func `a node that returns does not raise the alert before it has the beats of its peer`() throws {
+        var scene = ClusterScene(.watching([try Self.job()]), count: 2)
+        scene.run(to: 120)
+        scene.kill(1)
+        for second in [130.0, 220, 310, 400] {
+            scene.run(to: second)
+            scene.turn(0, [.beat("job", scene.request())])
+        }
+        scene.restart(1)
+        scene.run(to: 450)
+        #expect(scene.notifications.map { $0.notification.alerts[0].isResolved } == [false, true])
+    }
 
     @Test func `a beat of a peer resolves the alert, and is not in the history`() throws {
         var peer = Self.scene(try Self.job())

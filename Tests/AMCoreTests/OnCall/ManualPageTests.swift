@@ -1,4 +1,7 @@
+import AMBytes
 import AMCore
+import AMGossip
+import AMTesting
 import AMText
 import Testing
 
@@ -264,6 +267,79 @@ struct ManualPageTests {
         scene.advance(to: scene.seconds + 3_600)
         let last = scene.notifications.last?.notification.alerts.first
         #expect(last?.annotations[EndAnnotation.cause] == "timed out")
+    }
+
+    @Test func `the limits on alerts drop no page`() throws {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        (options.totalAlertLimit, options.perAlertnameLimit) = (1, 1)
+        var scene = EngineScene(try Self.settings(), options: options)
+        for id in ["1", "2"] { try scene.page(id, at: 0) }
+        #expect(scene.notifications.count == 2)
+    }
+
+    @Test(.long) func `all senders together have 10,000 pages in a day`() throws {
+        var scene = EngineScene(try Self.settings())
+        let others = (1..<10_000).map {
+            PlainAlert(
+                labels: ["alertname": "ManualPage", ManualPage.idLabel: "\($0)"], startsAt: scene.wall(0),
+                endsAt: scene.wall(0))
+        }
+        scene.turn([.alerts(AlertBatch(alerts: others, now: scene.now.wall), scene.request())])
+        #expect(try scene.page("1", at: 0) == .done)
+        let rejection = "too many pages: all senders together have sent 10000 within a day"
+        #expect(try scene.page("2", at: 0) == .refused(rejection))
+    }
+
+    @Test func `a resolved page is forgotten after a day`() throws {
+        var scene = EngineScene(try Self.settings())
+        try scene.page("1", at: 0)
+        scene.resolvePages(at: 20)
+        scene.advance(to: 200)
+        scene.restart(after: Self.day)
+        scene.advance(to: scene.seconds + 2_000)
+        #expect(scene.storedPages.isEmpty)
+    }
+
+    @Test(
+        arguments: [["alertname": "ManualPage"], ["alertname": "Disk", ManualPage.idLabel: "1"]] as [LabelSet]
+    )
+    func `an alert with only the name or the ID of a page is an ordinary one`(labels: LabelSet) throws {
+        var scene = EngineScene(try Self.settings())
+        scene.post(labels)
+        #expect(scene.storedPages.isEmpty)
+        #expect(try Self.matchers("alertname=~.+").mutes(labels) && !Self.matchers("team=db").mutes(labels))
+    }
+
+    @Test func `a page on an implicit route is critical`() throws {
+        #expect(
+            try EngineScene(Self.settings()).pageRoute("1", to: "backup").labels["severity"] == "critical")
+    }
+
+    /// `one` is on call, and has a route that is always muted.
+    @Test func `no page takes an implicit route while a peer is too old to know it`() throws {
+        var settings = try Self.settings()
+        var muted = Route(receiver: "one")
+        (muted.matchers, muted.muteTimeIntervals) = (try Self.matchers("owner=me"), ["always"])
+        settings.route.children = [muted]
+        settings.timeIntervals = [NamedTimeInterval(name: "always", elements: [TimeInterval()])]
+        var scene = ClusterScene(settings, count: 1) { $1.cluster?.sharesAlerts = true }
+        let peer = ClusterScene.endpoint(1)
+        let alive = Alive(
+            incarnation: 1, node: NodeName("old"), address: peer.address, port: peer.port,
+            metadata: Array("amserver/1 alerts".utf8), versions: [1, 5, 2, 0, 0, 0])
+        scene.turn(0, [.gossip(.datagram(from: peer, Message.alive(alive).encoded(.v2)))])
+        let (view, now) = (scene.nodes[0].value.view(), scene.wall(0))
+        let reached = ["rota", "one", "two", "backup"].filter {
+            (try? PageRoute(to: $0, pageID: "1", in: view, at: now)) != nil
+        }
+        #expect(reached == ["rota", "one"])
+    }
+
+    @Test func `the sender sees only the receivers that have got the page`() throws {
+        var scene = EngineScene(try Self.settings())
+        try scene.page("1", at: 0)
+        let status = PageStatus(scene.storedPages[0], in: scene.value.view(), at: scene.now.wall)
+        #expect(status.deliveries.map(\.integration.receiver) == ["one"])
     }
 
     /// What has happened before the page at second 130.

@@ -69,12 +69,14 @@ struct OverrideChangeTests {
         var scene = full
         #expect(scene.set(.override(by: "two", 0...100), at: 1).contains("(limit: 1000)"))
         #expect(scene.set(.override(by: "two", 0...200, id: id), at: 1) == id)
+        #expect(UUIDText.isValid(scene.set(.override(by: "team", of: "second", 0...100), at: 1)))
     }
 
     @Test func `overrides that have ended leave their room to a new one`() {
-        var scene = Self.scene(overrides: 2_500).scene
+        var (scene, id) = Self.scene(overrides: 2_500)
+        scene.merge(.override(by: "two", 0...140, id: id), at: 10)
         scene.set(.override(by: "team", 150...300), at: 150)
-        #expect(scene.participants(at: 50, 150) == ["two", "team"])
+        #expect(scene.participants(at: 50, 120, 150) == ["two", "two", "team"])
         #expect(scene.value.view().settings.schedule(named: "rota")?.overrides.count == 2_000)
     }
 
