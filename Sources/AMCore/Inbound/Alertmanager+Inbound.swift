@@ -28,9 +28,10 @@ extension Alertmanager {
         inbound.reserve.removeEnded(tables, at: now.wall)
         for (event, var posted) in zip(post.events, batch.alerts) {
             makeRoomForAlert()
+            // The server has set `endsAt` by its own clock, so that is corrected too. Unless the event is a
+            // recovery, it comes from the webhook's `lasts` setting, so `--alerts.resolve-grace` does not apply.
+            posted.times.isTimeout = true
             if let correction = sharing?.time.correction { posted.times.move(by: correction) }
-            // The server has set `endsAt` from the webhook's `lasts` setting, so `--alerts.resolve-grace`
-            // does not apply.
             posted.times.isTimeout = !posted.times.isEndedBySender
             let plan = InboundPlan(event, posted.fingerprint, of: post.webhook, tables, at: now.wall)
             if case .firing = plan.posted,

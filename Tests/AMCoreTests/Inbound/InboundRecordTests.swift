@@ -167,6 +167,24 @@ struct InboundRecordTests {
         scene.advance(to: 100)
         #expect(scene.sent == ["1.0 +A - first notification", "61.0 + -A all alerts resolved"])
     }
+
+    @Test(arguments: [-7_200, 7_200] as [Double])
+    func `an event and its recovery are notified although their node has a wrong clock`(skew: Double) {
+        var scene = ClusterScene(.simple(), count: 3) { $1.cluster?.sharesAlerts = true }
+        scene.skew(0, skew)
+        scene.run(to: 35)
+        // The messages about these tell the first node the time of the others.
+        for node in [1, 2] { scene.post(["alertname": "P\(node)"], until: 900, to: [node]) }
+        for (second, severity) in [(100.0, "critical"), (120, nil)] {
+            scene.run(to: second)
+            let shown = scene.wall(second + skew)
+            scene.turn(
+                0, [.alerts(AlertBatch(InboundPost("A", severity, at: shown), now: shown), scene.request())])
+        }
+        scene.run(to: 140)
+        let sent = scene.notifications.filter { $0.at >= 100 }.map(\.notification.page)
+        #expect(sent == ["team +A first notification", "team -A all alerts resolved"])
+    }
 }
 
 extension InboundPost {
