@@ -470,4 +470,16 @@ struct AckLinkTests {
         scene.advance(to: 70)
         #expect(scene.held.count == 10)
     }
+
+    @Test func `the status of an earlier call does not pass for the record of an unconfirmed one`() throws {
+        var scene = Self.scene("web1", settings: .onCall(steps: [.to("backup", after: 900)]))
+        scene.advance(to: 50)
+        scene.fire(on: "web2", from: 50)
+        scene.respond = { _ in nil }
+        scene.advance(to: 120)
+        let call = scene.notifications[0].notification
+        scene.turn([.finalStatus(FinalStatus(of: call, .failed("busy"), after: .seconds(110)))])
+        try scene.press(1, 130...900)
+        #expect(scene.held == ["A web1", "A web2"])
+    }
 }

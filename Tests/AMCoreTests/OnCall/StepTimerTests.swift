@@ -45,11 +45,23 @@ extension EngineScene {
         turn([.mesh(PeerState(decoding: state.encoded()), isJoin: true)])
     }
 
+    fileprivate mutating func hang(_ name: String) {
+        respond = { [$0.receiver, IntegrationID($0).name].contains(name) ? nil : .delivered(keep: nil) }
+    }
+
     fileprivate mutating func reject(_ name: String) {
         respond = {
             [$0.receiver, IntegrationID($0).name].contains(name)
                 ? .failed(text: "no", retry: false, reason: .clientError) : .delivered(keep: nil)
         }
+    }
+}
+
+extension ClusterScene {
+    /// Advances the time. Returns the seconds of all nodes' attempts to notify a receiver.
+    fileprivate mutating func times(of name: String, until end: Double) -> [Int] {
+        run(to: end)
+        return notifications.filter { $0.notification.receiver == name }.map { Int($0.at) }
     }
 }
 
@@ -82,6 +94,156 @@ struct StepTimerTests {
                 ? .outage : .delivered(keep: nil)
         }
         #expect(scene.times(of: "backup", until: 100) == [50, 50])
+    }
+
+    @Test func `a queue that recovers does not end a failure from before its outage`() {
+        var scene = EngineScene(.paced(steps: [.to("backup", after: 150, if: .failed)]), firing: "A")
+        scene.respond = {
+            guard $0.receiver == "team" else { return .delivered(keep: nil) }
+            if $0.names == "+A" { return .failed(text: "no", retry: false, reason: .clientError) }
+            return $0.names == "+B" && $0.attempt == 1 ? .outage : .delivered(keep: nil)
+        }
+        scene.fire("C", at: 30)
+        scene.fire("B", at: 90)
+        #expect(scene.times(of: "backup", until: 200) == [160])
+    }
+
+    @Test func `a failure in an earlier shift of the same participant does not count`() {
+        var settings = Settings.onCall(
+            steps: [.to("backup", after: 60, if: .failed)], route: { $0.receiver = "rota" })
+        settings.receivers[3].integrations = settings.withMail.receivers[0].integrations
+        var scene = EngineScene(settings, firing: "A")
+        scene.reject("one/webhook[0]")
+        scene.set(.override(by: "two", 50...100), at: 0)
+        #expect(scene.times(of: "backup", until: 200) == [160])
+    }
+
+    @Test func `a failure that a busy node reads just after a step became due does not delay the step`() {
+        let settings = Settings.onCall(steps: [.to("backup", after: 5)]).withMail.calling("team", after: 900)
+        var scene = EngineScene(settings, firing: "A")
+        scene.hang("team/webhook[0]")
+        scene.advance(to: 12)
+        let failure = DeliveryOutcome(id: scene.notifications[0].notification.id, result: .outage, seconds: 6)
+        scene.standStill(for: 4, then: [.delivered(failure)])
+        #expect(scene.times(of: "backup", until: 50) == [16])
+    }
+
+    // MARK: Answers
+
+    @Test func `a call of the last escalation does not count as a page in this one`() {
+        var scene = EngineScene(Settings.onCall().calling("team", after: 30), firing: "A", "B")
+        scene.acknowledge("A", 50...60)
+        scene.set(SilenceDraft("B", 50...70), at: 50)
+        scene.acknowledge("A", 80...900)
+        #expect(scene.times(of: "call", until: 200) == [40, 190])
+    }
+
+    @Test func `a message of another route to a step's receiver does not count as a page`() {
+        let settings = Settings.onCall().twoRoutes {
+            $0.escalation = [.to("all", after: 150)]
+            ($1.receiver, $1.groupInterval) = ("all", .seconds(20))
+        }
+        var scene = EngineScene(settings, firing: "A")
+        scene.fire("B", at: 20)
+        scene.acknowledge("A", 50...900)
+        let steps = scene.pages(until: 300).filter { $0.hasSuffix("not acknowledged") }
+        #expect(steps == ["260 all ~A+B not acknowledged"])
+    }
+
+    @Test func `an older acknowledgement does not answer a page that a restart has interrupted`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "A")
+        scene.acknowledge("A", 20...900)
+        scene.fire("B", at: 50)
+        scene.hang("team")
+        scene.advance(to: 115)
+        scene.restart(after: 10)
+        #expect(scene.times(of: "backup", until: 300) == [260])
+    }
+
+    @Test(arguments: [false, true])
+    func `the timer keeps running for a new alert while no page has arrived since it started`(hangs: Bool) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "A")
+        scene.acknowledge("A", 20...900)
+        scene.fire("B", at: 50)
+        if hangs { scene.hang("team") } else { scene.reject("team") }
+        scene.fire("C", at: 112)
+        scene.set(SilenceDraft("B", 115...900), at: 115)
+        #expect(scene.times(of: "backup", until: 300) == [260])
+    }
+
+    @Test func `the timer keeps running for an unmuted alert if the paged ones resolve unanswered`() {
+        var scene = EngineScene(Settings.onCall().calling("team", after: 250), firing: "A", "B")
+        scene.set(SilenceDraft("B", 20...120), at: 20)
+        scene.fire("C", at: 50)
+        for name in ["A", "C"] { scene.resolve(name, at: 130) }
+        #expect(scene.times(of: "call", until: 300) == [260])
+    }
+
+    /// The timer starts again at 65 without a page, and B is first paged at 135.
+    @Test func `an acknowledgement stops the timer although the page of a step hangs`() {
+        var scene = EngineScene(
+            .onCall(steps: [.to("backup", after: 60), .to("all", after: 100)]), firing: "A")
+        scene.hang("backup")
+        scene.resolve("A", at: 50)
+        scene.fire("A", at: 65)
+        scene.fire("B", at: 130)
+        scene.acknowledge("A", 135...900)
+        #expect(scene.times(of: "all", until: 250) == [235])
+    }
+
+    /// Only the second node has B, and waits from 130 to 145 to page for it.
+    @Test func `a page that waits for the node's position does not keep the timer running`() {
+        var scene = ClusterScene(.onCall(steps: [.to("backup", after: 150)]), count: 2)
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 9_000, to: [0, 1])
+        scene.run(to: 60)
+        scene.post(["alertname": "B"], until: 9_000, to: [1])
+        scene.run(to: 135)
+        scene.turn(
+            1, [.setSilence(SilenceDraft("A", 135...900, SilenceDraft.acknowledging), scene.request())])
+        #expect(scene.times(of: "backup", until: 320) == [310])
+    }
+
+    @Test func `an acknowledgement of all alerts that arrives after its end starts the timer again`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 250)]), firing: "A", "B")
+        scene.acknowledge("A", 50...100)
+        scene.merge(SilenceDraft("A|B", 120...150, SilenceDraft.acknowledging, id: "a"), at: 210, delay: 90)
+        #expect(scene.times(of: "backup", until: 500) == [460])
+    }
+
+    // MARK: Queues
+
+    /// The queue's turn for B comes at 30, and the steps are due at 32.
+    @Test func `a step is on time if a busy node serves a queue first, while another integration hangs`() {
+        var scene = EngineScene(Settings.paced(steps: [.to("backup", after: 22)]).withMail, firing: "A", "B")
+        scene.hang("team/email[0]")
+        scene.advance(to: 25)
+        scene.standStill(for: 10)
+        #expect(scene.times(of: "backup", until: 60) == [35, 35])
+    }
+
+    @Test func `an acknowledgement at a queue's turn ends the retries of the other integrations`() {
+        var scene = EngineScene(Settings.paced(steps: [.to("backup", after: 900)]).withMail, firing: "A", "B")
+        scene.respond = {
+            $0.integration.kind == "email" && $0.names == "+B" ? .outage : .delivered(keep: nil)
+        }
+        scene.advance(to: 29.9)
+        let draft = SilenceDraft("B", 30...900, SilenceDraft.acknowledging)
+        scene.standStill(for: 0.2, then: [.setSilence(draft, scene.request())])
+        #expect(scene.pages(until: 100, after: 31) == [])
+    }
+
+    @Test func `the end of an inhibition at a queue's turn pages the other integrations too`() throws {
+        var settings = Settings.paced(steps: [.to("backup", after: 900)]).withMail
+        (settings.route.groupBy, settings.inhibitRules) = (
+            .names(["team"]), [try InhibitRule("S", inhibits: "C")]
+        )
+        var scene = EngineScene(settings, firing: "A")
+        scene.set(SilenceDraft("S", 0...900), at: 0)
+        scene.post(["alertname": "S"], until: 29.5)
+        scene.advance(to: 1)
+        for name in ["B", "C"] { scene.post(["alertname": name, "team": "2"], until: 9_000) }
+        #expect(scene.times(of: "email", until: 100) == [10, 11, 30])
     }
 
     // MARK: Escalate now
@@ -192,13 +354,38 @@ struct StepTimerTests {
         #expect(scene.times(of: "backup", until: 450) == [310])
     }
 
-    @Test func `an alert that a sender repeats after its resolved notification starts the steps again`() {
-        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "A", "B")
-        scene.acknowledge("B", 20...5_000)
-        scene.resolve("A", at: 109.5)
+    /// B keeps the group alive. At 110, the flush that reports the end is the first to notice it.
+    @Test(arguments: [105.0, 110])
+    func `an alert that a sender repeats after its resolved notification starts the steps again`(end: Double)
+    {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "B")
+        scene.set(SilenceDraft("B", 0...5_000), at: 0)
+        scene.post(["alertname": "A"], until: end)
         scene.advance(to: 120)
         scene.post(["alertname": "A"], from: 0, until: 9_000)
         #expect(scene.times(of: "backup", until: 400) == [360])
+    }
+
+    @Test func `a short resolution does not move the steps if only a step's receiver was told of it`() {
+        let steps: [EscalationStep] = [.to("backup", after: 30), .to("all", after: 250)]
+        var scene = EngineScene(.onCall(steps: steps), firing: "A", "B")
+        scene.reject("team")
+        scene.set(SilenceDraft("B", 0...900), at: 0)
+        scene.resolve("A", at: 100)
+        scene.advance(to: 150)
+        scene.post(["alertname": "A"], from: 0, until: 9_000)
+        #expect(scene.times(of: "all", until: 300) == [260])
+    }
+
+    @Test func `a peer's page during a short resolution does not move the steps`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "A")
+        scene.reject("team")
+        scene.resolve("A", at: 50)
+        scene.advance(to: 55)
+        scene.turn([.log(scene.entry(at: 55, firing: "A"))])
+        scene.advance(to: 60)
+        scene.post(["alertname": "A"], from: 0, until: 9_000)
+        #expect(scene.times(of: "backup", until: 250) == [160])
     }
 
     // MARK: Reloads
@@ -217,7 +404,8 @@ struct StepTimerTests {
     @Test func `a step that a reload makes overdue is sent at once`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 900)]), firing: "A")
         scene.advance(to: 50)
-        scene.turn([.reload(.onCall(steps: [.to("backup", after: 30)]), generation: 1)])
+        let next = Settings.onCall(steps: [.to("backup", after: 30)], route: { $0.groupWait = .minutes(10) })
+        scene.turn([.reload(next, generation: 1)])
         #expect(scene.times(of: "backup", until: 100) == [50])
     }
 
@@ -281,6 +469,31 @@ struct StepTimerTests {
         #expect(scene.pages(until: 200).map { $0.drop { $0 != " " } } == [" crew -A all alerts resolved"])
     }
 
+    @Test func `an acknowledged alert stays open after a rename, although a message omits it`() {
+        var settings = Settings.onCall()
+        var scene = EngineScene(settings, firing: "A")
+        scene.acknowledge("A", 20...900)
+        scene.advance(to: 50)
+        (settings.receivers[0].name, settings.route.receiver) = ("crew", "crew")
+        scene.turn([.reload(settings, generation: 1)])
+        scene.set(SilenceDraft("A", 70...170), at: 70)
+        scene.fire("B", at: 80)
+        scene.resolve("A", at: 200)
+        #expect(scene.pages(until: 300).last == "250 crew -A+B some alerts resolved")
+    }
+
+    @Test func `a peer's later page to the former name of a receiver causes no other`() {
+        var settings = Settings.onCall()
+        var peer = EngineScene(settings)
+        for name in ["A", "B"] { peer.fire(name, at: 20) }
+        peer.advance(to: 30)
+        (settings.receivers[0].name, settings.route.receiver) = ("crew", "crew")
+        var scene = EngineScene(settings, firing: "A", "B")
+        scene.acknowledge("A", 35...900)
+        scene.mergeLog(of: peer)
+        #expect(scene.pages(until: 250) == [])
+    }
+
     // MARK: Several routes and groups
 
     @Test func `a step is sent although a route with other matchers sends its receiver the same alert`()
@@ -316,6 +529,43 @@ struct StepTimerTests {
         scene.set(SilenceDraft("A", 250...900), at: 250)
         scene.post(["alertname": "C", "team": "1"], until: 9_000)
         #expect(scene.pages(until: 320, after: 250) == ["310 team +B+C new alerts added"])
+    }
+
+    @Test func `a step is sent although the same step of a route with equal matchers has failed`() {
+        let settings = Settings.onCall().twoRoutes {
+            $0.escalation = [.to("backup", after: 30)]
+            ($1.receiver, $1.escalation) = ("one", [.to("backup", after: 50)])
+        }
+        var scene = EngineScene(settings, firing: "A")
+        scene.respond = {
+            if $0.receiver == "backup" { return .failed(text: "no", retry: false, reason: .clientError) }
+            return $0.receiver == "team" ? nil : .delivered(keep: nil)
+        }
+        #expect(scene.times(of: "backup", until: 100) == [40, 60])
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func `a step's receiver that has a route of its own gets one resolved notification`(
+        isMuted: Bool, isReversed: Bool
+    ) {
+        var settings = Settings.onCall { $0.notifyResolvedWhenMuted = isMuted }.withBreak.twoRoutes {
+            ($0.escalation, $0.muteTimeIntervals) = ([.to("backup", after: 900)], [])
+            ($1.receiver, $1.continues, $1.muteTimeIntervals) = ("backup", true, isMuted ? ["break"] : [])
+        }
+        if isReversed { settings.route.children.reverse() }
+        var scene = EngineScene(settings, firing: "A")
+        scene.resolve("A", at: 50)
+        #expect(scene.times(of: "backup", until: 250) == [10, 110])
+    }
+
+    @Test func `an end that a former participant has yet to learn is reported to the next only once`() {
+        var scene = EngineScene(.onCall(route: { $0.receiver = "rota" }), firing: "A", "B")
+        scene.resolve("A", at: 350)
+        scene.fire("C", at: 450)
+        #expect(
+            scene.pages(until: 550, after: 350) == [
+                "400 two -A+B some alerts resolved", "500 two +B+C new alerts added",
+            ])
     }
 
     // MARK: Peers
@@ -426,6 +676,79 @@ struct StepTimerTests {
         scene.run(to: 140)
         let steps = scene.notifications.filter { $0.notification.reason.escalation != nil }
         #expect(steps.map { "\(Int($0.at)) \($0.notification.receiver)" } == ["120 backup", "130 all"])
+    }
+
+    @Test func `of two counts that peers began during a long stop, the earlier one holds`() {
+        let settings = Settings.onCall(steps: [.to("backup", after: 500)])
+        var scene = EngineScene(settings, firing: "A")
+        scene.resolve("A", at: 1)
+        scene.advance(to: 100)
+        scene.restart(after: 300)
+        for page in [150.0, 210] {
+            var peer = EngineScene(settings)
+            peer.fire("A", at: page - 10)
+            peer.advance(to: page)
+            scene.mergeLog(of: peer)
+            scene.post(["alertname": "A"], from: 140, until: 9_000)
+            scene.advance(to: scene.seconds + 20)
+        }
+        #expect(scene.times(of: "backup", until: 720) == [650])
+    }
+
+    @Test func `a new node counts from a failure that outlasts the retry of another integration`() {
+        let settings = Settings.onCall(steps: [.to("backup", after: 100, if: .failed)]).withMail
+        var (scene, peer) = (EngineScene(settings), EngineScene(settings, firing: "A"))
+        peer.respond = {
+            if $0.integration.kind == "email" { return .failed(text: "no", retry: false, reason: .other) }
+            return $0.attempt == 1 ? .outage : .delivered(keep: nil)
+        }
+        peer.advance(to: 20)
+        scene.reject("team/email[0]")
+        scene.advance(to: 50)
+        scene.mergeLog(of: peer)
+        scene.post(["alertname": "A"], from: 0, until: 9_000)
+        #expect(scene.times(of: "backup", until: 200) == [110])
+    }
+
+    @Test func `a new node counts from an unanswered call that is older than several repeats`() {
+        let settings = Settings.onCall(repeatAfter: 90, steps: [.to("backup", after: 400, if: .failed)])
+        var (scene, peer) = (EngineScene(settings), EngineScene(settings, firing: "A"))
+        peer.advance(to: 70)
+        let call = peer.notifications[0].notification
+        peer.turn([.finalStatus(FinalStatus(of: call, .failed("no-answer"), after: .seconds(60)))])
+        peer.advance(to: 350)
+        scene.advance(to: 350)
+        scene.mergeLog(of: peer)
+        scene.post(["alertname": "A"], from: 0, until: 9_000)
+        #expect(scene.times(of: "backup", until: 500) == [470])
+    }
+
+    /// The step is due at 80, and the attempt of the first node hangs.
+    @Test func `a clock that is set back does not lengthen a step's wait for the position`() {
+        var scene = ClusterScene(.onCall(steps: [.to("backup", after: 50)]), count: 2)
+        scene.respond = { node, sent, _ in
+            node == 0 && sent.receiver == "backup" ? nil : .delivered(keep: nil)
+        }
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 9_000, to: [0, 1])
+        scene.run(to: 85)
+        scene.skew(1, -20)
+        #expect(scene.times(of: "backup", until: 130) == [80, 95])
+    }
+
+    /// All nodes flush at 60 and 160. The second still waits when the acknowledgement ends, and its page takes
+    /// three seconds.
+    @Test func `the nodes keep their turns for the end of an acknowledgement although the first one dies`() {
+        let settings = Settings.onCall(steps: [.to("backup", after: 900)]) { $0.notifyAcknowledged = true }
+        var scene = ClusterScene(settings, count: 3)
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 9_000, to: [0, 1, 2])
+        scene.run(to: 60)
+        scene.turn(0, [.setSilence(SilenceDraft("A", 60...174, SilenceDraft.acknowledging), scene.request())])
+        scene.run(to: 173)
+        scene.kill(0)
+        scene.deliveryTime = 3
+        #expect(scene.times(of: "team", until: 210) == [30, 60, 189])
     }
 
     // MARK: Notices
