@@ -96,15 +96,19 @@ struct StepTimerTests {
         #expect(scene.times(of: "backup", until: 100) == [50, 50])
     }
 
-    @Test func `a queue that recovers does not end a failure from before its outage`() {
+    /// A is rejected at 10, and is queued again at 110. Which message ends the outage depends on its length.
+    @Test(arguments: [112, 116, 122, 130] as [Double])
+    func `a queue that recovers does not end a failure from before its outage`(end: Double) {
         var scene = EngineScene(.paced(steps: [.to("backup", after: 150, if: .failed)]), firing: "A")
-        scene.respond = {
-            guard $0.receiver == "team" else { return .delivered(keep: nil) }
-            if $0.names == "+A" { return .failed(text: "no", retry: false, reason: .clientError) }
-            return $0.names == "+B" && $0.attempt == 1 ? .outage : .delivered(keep: nil)
+        let rejectsA = { (sent: Notification) -> DeliveryOutcome.Result? in
+            sent.receiver == "team" && sent.names == "+A" ? .refused : .delivered(keep: nil)
         }
+        scene.respond = rejectsA
         scene.fire("C", at: 30)
         scene.fire("B", at: 90)
+        scene.respond = { $0.receiver == "team" ? .outage : .delivered(keep: nil) }
+        scene.advance(to: end)
+        scene.respond = rejectsA
         #expect(scene.times(of: "backup", until: 200) == [160])
     }
 
@@ -710,17 +714,19 @@ struct StepTimerTests {
         #expect(scene.times(of: "backup", until: 200) == [110])
     }
 
+    /// The log is cleaned at 900, before the node has the alert.
     @Test func `a new node counts from an unanswered call that is older than several repeats`() {
-        let settings = Settings.onCall(repeatAfter: 90, steps: [.to("backup", after: 400, if: .failed)])
+        let settings = Settings.onCall(repeatAfter: 90, steps: [.to("backup", after: 900, if: .failed)])
         var (scene, peer) = (EngineScene(settings), EngineScene(settings, firing: "A"))
         peer.advance(to: 70)
         let call = peer.notifications[0].notification
         peer.turn([.finalStatus(FinalStatus(of: call, .failed("no-answer"), after: .seconds(60)))])
-        peer.advance(to: 350)
-        scene.advance(to: 350)
+        peer.advance(to: 850)
+        scene.advance(to: 850)
         scene.mergeLog(of: peer)
+        scene.advance(to: 910)
         scene.post(["alertname": "A"], from: 0, until: 9_000)
-        #expect(scene.times(of: "backup", until: 500) == [470])
+        #expect(scene.times(of: "backup", until: 1_000) == [970])
     }
 
     /// The step is due at 80, and the attempt of the first node hangs.
