@@ -322,6 +322,18 @@ struct HeartbeatTests {
         #expect(scene.missing != nil)
     }
 
+    /// A peer had the new labels first, raised the alert with them, and stopped.
+    @Test func `a peer's alert that has merely run out does not put off the next post`() throws {
+        let changed = try Self.job(labels: ["team": "web"])
+        var scene = Self.scene(try Self.job())
+        scene.advance(to: 100)
+        scene.post(changed.alertLabels, until: 120)
+        scene.advance(to: 130)
+        scene.turn([.reload(.watching([changed]), generation: 1)])
+        scene.advance(to: 131)
+        #expect(scene.missing != nil)
+    }
+
     @Test func `a node that has just started does not wait if a peer has notified of the alert`() throws {
         var (scene, peer) = (Self.scene(try Self.job()), Self.scene(try Self.job()))
         peer.advance(to: 150)
@@ -366,6 +378,8 @@ struct HeartbeatTests {
             scene.turn(0, [.beat("job", scene.request())])
         }
         scene.restart(1)
+        let alerts = scene.nodes[1].value.view().alerts
+        #expect(alerts.indices.compactMap { alerts[$0]?.times.isResolved(at: scene.wall(400)) } == [true])
         scene.run(to: 450)
         #expect(scene.notifications.map { $0.notification.alerts[0].isResolved } == [false, true])
     }

@@ -107,10 +107,18 @@ struct InboundRecordTests {
         #expect(scene.sent == ["1.0 +P - first notification"] && scene.recordCount <= 2)
     }
 
+    @Test func `an alert that has run out is reported as timed out, although records give way`() {
+        var scene = Self.scene { $0.limits.inbound.records = 2 }
+        scene.fail(Self.a, lasts: .seconds(10), at: 0)
+        scene.recoverOthers(count: 4, from: 20)
+        scene.advance(to: 100)
+        #expect(scene.ends.map { $0.annotations[EndAnnotation.cause] } == ["timed out"])
+    }
+
     @Test func `a safe start keeps as many firing alerts as the reserve holds`() {
         var scene = Self.scene { ($0.limits.inbound.reserve, $0.limits.overload.harmlessStateSize) = (2, 1) }
-        for name in ["A", "B", "C", "D"] { scene.fail(["alertname": name], at: 0) }
-        scene.recover(Self.a, at: 5)
+        for host in ["1", "2", "3", "4"] { scene.fail(["alertname": "A", "host": host], at: 0) }
+        scene.recover(["alertname": "A", "host": "1"], at: 5)
         for limit in [0, 1] {
             var (options, started) = (scene.value.options, scene)
             options.totalAlertLimit = limit
@@ -140,6 +148,31 @@ struct InboundRecordTests {
         scene.merge(peer, at: 30)
         scene.advance(to: 100)
         #expect(scene.ends.map(\.endsAt) == (ends ? [scene.wall(20)] : []))
+    }
+
+    @Test func `a peer's recovery that arrives late does not end the next incident`() {
+        var scene = ClusterScene(.simple(interval: 60), count: 2) { $1.cluster?.sharesAlerts = true }
+        func report(lasts: GoDuration, at second: Double) {
+            scene.run(to: second)
+            let post = InboundPost(Self.a, identity: Self.a, lasts: lasts, at: scene.wall(second))
+            scene.turn(1, [.alerts(AlertBatch(post, now: scene.wall(second)), scene.request())])
+        }
+        report(lasts: .hours(1), at: 20)
+        scene.run(to: 30)
+        scene.move(1, to: 1)
+        report(lasts: .zero, at: 30)
+        let log = ClusterSnapshot(
+            silences: [],
+            entries: scene.nodes[1].disk.logEntries.values.sorted { $0.key.groupKey < $1.key.groupKey })
+        report(lasts: .hours(1), at: 30.5)
+        scene.run(to: 31)
+        scene.turn(0, [.mesh(PeerState(decoding: log.encoded()), isJoin: false)])
+        scene.move(1, to: 0)
+        scene.run(to: 100)
+        for node in scene.nodes {
+            let alerts = node.value.view().alerts
+            #expect(alerts.indices.compactMap { alerts[$0]?.times.endsAt } == [scene.wall(3_630.5)])
+        }
     }
 
     @Test func `a peer's event ends neither the alert that it repeats nor a later one`() {

@@ -93,6 +93,8 @@ struct EscalateSelectionTests {
         scene.submit(first)
         scene.advance(to: 55)
         scene.submit(second)
+        #expect(scene.disk.silences.values.allSatisfy { $0.updatedAt < scene.wall(55) })
+        #expect(scene.escalate(by: "you", at: 55) == "Already escalated by me to backup")
         #expect(scene.pages(until: 700) == ["50 backup +A escalated by me", "650 all +A not acknowledged"])
     }
 

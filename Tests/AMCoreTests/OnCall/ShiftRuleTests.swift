@@ -60,6 +60,23 @@ struct ShiftRuleTests {
         #expect(scene.pages(until: 70).contains("60 all +A not acknowledged"))
     }
 
+    @Test func `a step that was brought forward counts as paged for the steps that it has passed`() {
+        var settings = Settings.rotating(steps: [
+            .to("second", after: 50), .to("third", after: 100, if: .failed), .to("all", after: 150),
+            .to("team", after: 200, if: .failed),
+        ])
+        settings.schedules.append(Schedule(name: "third", rotations: settings.schedules[0].rotations))
+        settings.schedules[2].rotations[0].participants = ["backup"]
+        settings.receivers.append(Receiver(name: "third"))
+        var scene = EngineScene(settings, firing: "A")
+        scene.respond = {
+            $0.receiver == "two" ? .failed(text: "down", retry: false, reason: .other) : .delivered(keep: nil)
+        }
+        scene.set(.override(by: "two", 0...9_000), at: 0)
+        scene.set(.override(by: "all", of: "third", 0...9_000), at: 0)
+        #expect(scene.pages(until: 120).contains { $0.hasPrefix("110 team") })
+    }
+
     @Test func `a route reaches the receivers of its steps, also without any schedule`() {
         #expect(Self.settings.route.receiverNames([]) == ["rota", "all", "backup"])
     }
