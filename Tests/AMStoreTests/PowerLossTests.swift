@@ -58,7 +58,7 @@ import Testing
                 writer.submit(batch, number: number)
                 if step == 1 { rewrite(upTo: step + 1) }
                 for _ in 0..<2 where !isHealthy() {
-                    disk.takeImage()
+                    disk.takeImages()
                     rewrite(upTo: step + 1)
                     // The next reader must not open the file while it is replaced: the disk would not see its calls.
                     #expect(isHealthy())
@@ -66,10 +66,17 @@ import Testing
                 reader?.close()
             }
             #expect(writer.stats.damagedFiles == 0)
-            disk.takeImage()
+            disk.takeImages()
             writer.stop()
-            disk.takeImage()
+            disk.takeImages()
         }
+    }
+
+    /// A layer that does not wait for the disk.
+    private static func quickLayer(_ name: String) -> FaultLayer {
+        let layer = FaultLayer(name)
+        layer.intercept { call, _ in if case .synchronize = call { SQLITE_OK } else { nil } }
+        return layer
     }
 
     /// The state that a restart finds in an image.
@@ -85,8 +92,7 @@ import Testing
     func `what was answered survives the failure of any call and a loss of power`(
         seed: UInt64, hasMappings: Bool
     ) throws {
-        let (layer, quick) = (FaultLayer("power-\(seed)"), FaultLayer("power-start-\(seed)"))
-        quick.intercept { call, _ in if case .synchronize = call { SQLITE_OK } else { nil } }
+        let (layer, quick) = (FaultLayer("power-\(seed)"), Self.quickLayer("power-start-\(seed)"))
         var options = layer.options
         (options.checkpointFrames, options.maxLogPages, options.keptLog) = (7, 9, 4)
         var failedCalls: Set<String> = []
@@ -110,5 +116,61 @@ import Testing
             failedCalls.insert(failed)
         }
         #expect(failedCalls == ["write", "sync", "truncate", "rename", "remove", "sync of the folder"])
+    }
+
+    /// The files of a journal that was killed, and its state. Most of that is in pages which a new file would
+    /// use differently, and one commit is in the log. SQLite would replay this log over any file of that name.
+    private static func killed() throws -> (files: [String: [UInt8]], state: JournalContents) {
+        let directory = TestDirectory()
+        let added = (0..<90).map { Change.silence(id: "s\($0)") }
+        let dropped = (0..<45).map { Change.dropSilence(id: "s\($0)") }
+        let closed = try directory.open()
+        try closed.commit(added)
+        closed.close()
+        let journal = try directory.open()
+        defer { journal.close() }
+        _ = try journal.load()
+        try journal.commit(dropped)
+        let files = ["amserver.db", "amserver.db-wal"].map { ($0, directory.read($0)) }
+        return (Dictionary(uniqueKeysWithValues: files), JournalContents(added + dropped))
+    }
+
+    /// Starts a journal on `files`, and requires that a restart finds `state` wherever power is lost.
+    private static func requireKept(
+        _ state: JournalContents, from files: [String: [UInt8]], layer name: String,
+        during action: (SQLiteJournal) throws -> Void
+    ) throws {
+        let (directory, disk) = (TestDirectory(), VolatileDisk(files: files))
+        let (layer, quick) = (FaultLayer(name), quickLayer("\(name)-start"))
+        for (name, bytes) in files { directory.write(name, bytes) }
+        layer.intercept { disk.take($0, $1) }
+        var options = layer.options
+        options.calls = disk.calls
+        let journal = try directory.open(options)
+        try action(journal)
+        journal.close()
+        #expect(disk.images.contains { $0.files["amserver.db"] == nil })
+        for image in disk.images {
+            let isKept = try recover(image, quick) == state
+            try #require(isKept, "\(image.files.keys.sorted())")
+        }
+    }
+
+    @Test func `a loss of power during a replacement never applies the old log to the new file`() throws {
+        let (files, state) = try Self.killed()
+        try Self.requireKept(state, from: files, layer: "power-replacing") { journal in
+            _ = try journal.load()
+            try journal.rewrite { put in put(state.changes) }
+        }
+    }
+
+    @Test func `a loss of power during the startup that completes a replacement loses nothing`() throws {
+        let new = TestDirectory()
+        let replacement = try new.open()
+        try replacement.commit(Self.states[4].changes)
+        replacement.close()
+        var files = try Self.killed().files
+        files["amserver.db.new"] = new.read("amserver.db")
+        try Self.requireKept(Self.states[4], from: files, layer: "power-completing") { _ in }
     }
 }

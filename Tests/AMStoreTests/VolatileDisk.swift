@@ -47,8 +47,8 @@ final class VolatileDisk: Sendable {
         var durableNames: [String: Int] = [:]
         var waitingNames: [Naming] = []
         var random: SeededRandom
-        /// The number of calls that succeed before one fails. Negative after that failure.
-        var callsLeft: Int
+        /// The number of calls that succeed before one fails. Negative after that failure, and nil if none fails.
+        var callsLeft: Int?
         var failedCall: String?
         var confirmed = 0
         var images: [Image] = []
@@ -67,19 +67,40 @@ final class VolatileDisk: Sendable {
 
         /// Counts a call. Power is lost before the one that fails, and now and then after it.
         mutating func fails(_ call: String) -> Bool {
-            callsLeft -= 1
-            if callsLeft == -1 { failedCall = call }
-            if callsLeft == -1 || (callsLeft < 0 && random.next() % 150 == 0) { takeImage() }
-            return callsLeft == -1
+            guard let left = callsLeft else {
+                if call != "write" { takeImages() }
+                return false
+            }
+            callsLeft = left - 1
+            if left == 0 { failedCall = call }
+            if left == 0 || (left < 0 && random.next() % 150 == 0) { takeImages() }
+            return left == 0
         }
 
-        /// Half of the images have nothing that was not synchronized, the others any part of it.
-        mutating func takeImage() {
-            let keepsSome = random.next() % 2 == 0
-            var names = durableNames
-            for naming in waitingNames where keepsSome && random.next() % 2 == 0 {
-                for (name, file) in naming { names[name] = file }
+        /// Any subset of the waiting changes of names may reach the disk. Takes an image for each result. Of
+        /// those that differ only in unfinished files, which no startup reads, it takes a random one.
+        mutating func takeImages() {
+            func finished(_ names: [String: Int]) -> [String: Int] {
+                names.filter { !$0.key.contains(".part") }
             }
+            var results = [durableNames]
+            for naming in waitingNames {
+                for var names in results {
+                    for (name, file) in naming { names[name] = file }
+                    let wanted = finished(names)
+                    if let index = results.firstIndex(where: { finished($0) == wanted }) {
+                        if random.next() % 2 == 0 { results[index] = names }
+                    } else {
+                        results.append(names)
+                    }
+                }
+            }
+            for names in results { takeImage(of: names) }
+        }
+
+        /// Half of the images have no write that was not synchronized, the others any part of them.
+        private mutating func takeImage(of names: [String: Int]) {
+            let keepsSome = random.next() % 2 == 0
             var image = Image(files: [:], confirmed: confirmed)
             for (name, file) in names.sorted(by: { $0.key < $1.key }) {
                 var bytes = files[file].durable
@@ -98,12 +119,24 @@ final class VolatileDisk: Sendable {
         state = ConditionLock(State(random: SeededRandom(seed: seed), callsLeft: failingCall))
     }
 
+    /// A disk on which no call fails, and on which power is lost before each call other than a write.
+    /// - Parameter files: What the directory holds at first. All of it is durable.
+    init(files: [String: [UInt8]]) {
+        var first = State(random: SeededRandom(seed: 1), callsLeft: nil)
+        for (name, bytes) in files.sorted(by: { $0.key < $1.key }) {
+            first.names[name] = first.files.count
+            first.files.append((bytes, []))
+        }
+        first.durableNames = first.names
+        state = ConditionLock(first)
+    }
+
     /// The kind of the call that failed, or nil if there were fewer calls.
     var failedCall: String? { state.withLock { $0.failedCall } }
     var images: [Image] { state.withLock { $0.images } }
 
     func recordConfirmed(_ number: Int) { state.withLock { $0.confirmed = number } }
-    func takeImage() { state.withLock { $0.takeImage() } }
+    func takeImages() { state.withLock { $0.takeImages() } }
 
     private static func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
