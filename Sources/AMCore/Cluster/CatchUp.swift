@@ -6,11 +6,11 @@ import AMText
 /// notification logs, and sends no notifications until it has them.
 struct CatchUp: Sendable {
     enum Progress: Sendable, Equatable {
-        /// Some of the required nodes have not responded yet.
+        /// An exchange with a live peer is in flight.
         case isWaiting
         /// All reachable nodes have responded.
         case hasResponses
-        /// No node responds.
+        /// No node has responded.
         case isAlone
     }
 
@@ -22,7 +22,7 @@ struct CatchUp: Sendable {
     /// the peers have responded, so that they can still send their latest log entries. If `until` is earlier,
     /// the catch-up ends then.
     var endsAt: SteadyTime?
-    /// When to retry because no node responded, or nil while requests are in flight.
+    /// When to retry because no node responded, or nil while requests to live peers are in flight.
     var asksAt: SteadyTime?
     /// The state exchanges in flight. `isLive` is false for a peer that had failed before.
     private var asked: [Endpoint: (exchanges: Int, isLive: Bool)] = [:]
@@ -48,10 +48,11 @@ struct CatchUp: Sendable {
         asked[endpoint] = exchanges > 1 ? (exchanges - 1, isLive) : nil
     }
 
-    /// The progress so far. Peers that had failed before are only awaited while no node has responded.
+    /// Whether any exchange is in flight, also with a peer that had failed before.
+    var isAsking: Bool { !asked.isEmpty }
+
     var progress: Progress {
         if asked.values.contains(where: \.isLive) { return .isWaiting }
-        if hasResponse { return .hasResponses }
-        return asked.isEmpty ? .isAlone : .isWaiting
+        return hasResponse ? .hasResponses : .isAlone
     }
 }

@@ -71,9 +71,7 @@ extension Cluster {
 
     /// Checks whether the peers have responded and their states are merged.
     mutating func checkCaughtUp() {
-        guard let state = catchUp, state.endsAt == nil, state.asksAt == nil, statesBeingDecoded == 0 else {
-            return
-        }
+        guard let state = catchUp, state.endsAt == nil, statesBeingDecoded == 0 else { return }
         let rest = max(limits.catchUpSettleTime, GoDuration(settings.gossip.gossipInterval) * 5)
         let afterRest = now.steady + rest
         switch state.progress {
@@ -82,9 +80,14 @@ extension Cluster {
             // Wait a little longer, so that the peers learn that this node is back and send it the log
             // entries of their latest notifications.
             catchUp?.endsAt = afterRest
+            catchUp?.asksAt = nil
         case .isAlone:
-            guard peers.count > 1 else { return endCatchUp() }
-            catchUp?.asksAt = afterRest
+            // The address of a failed peer may never respond, so wait for one only if no live peer is left.
+            if peers.count > 1 {
+                catchUp?.asksAt = state.asksAt ?? afterRest
+            } else if !state.isAsking {
+                endCatchUp()
+            }
         }
     }
 

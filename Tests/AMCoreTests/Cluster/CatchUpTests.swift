@@ -6,9 +6,9 @@ import Testing
 
 /// A node that has been away fetches the state of its peers before it notifies.
 @Suite struct CatchUpTests {
-    /// Two nodes at second 5, without a periodic exchange of states.
-    private static func settled(peerTimeout: Int64 = 15) -> ClusterScene {
-        var scene = ClusterScene(.simple(interval: 600), count: 2) { _, options in
+    /// Nodes at second 5, without a periodic exchange of states.
+    private static func settled(count: Int = 2, peerTimeout: Int64 = 15) -> ClusterScene {
+        var scene = ClusterScene(.simple(interval: 600), count: count) { _, options in
             options.cluster?.settleTimeout = .zero
             options.cluster?.peerTimeout = .seconds(peerTimeout)
             options.cluster?.gossip.pushPullInterval = .seconds(3_600)
@@ -37,6 +37,26 @@ import Testing
         scene.lossOneIn = 1
         scene.run(to: 23)
         #expect(scene.sent == ["15 b +A -", "19 a +B -"])
+    }
+
+    /// The third node has failed long before the pause. The packets with the peer's log entry are lost.
+    @Test func `a failed peer whose address hangs does not keep a paused node from asking again`() {
+        var scene = Self.settled(count: 3)
+        scene.kill(2)
+        scene.silent = [2]
+        scene.run(to: 25)
+        for name in ["A", "B"] { scene.post(["alertname": name], until: 1_000, to: [0]) }
+        scene.pause(0)
+        scene.run(to: 34)
+        scene.post(["alertname": "A"], until: 1_000, to: [1])
+        scene.run(to: 37)
+        scene.lossOneIn = 1
+        scene.move(0, to: 1)
+        scene.resume(0)
+        scene.run(to: 37.9)
+        scene.move(0, to: 0)
+        scene.run(to: 43)
+        #expect(scene.sent == ["35 b +A -", "39 a +B -"])
     }
 
     @Test func `a paused node that reaches no peer notifies within five seconds`() {

@@ -75,6 +75,8 @@ struct ClusterScene {
     var listening: [Int: Endpoint] = [:]
     /// The nodes whose user messages on streams are refused, while their probes and push/pulls work.
     var unheard: Set<Int> = []
+    /// The nodes at whose address a stream is not refused while they are unreachable, but times out.
+    var silent: Set<Int> = []
     /// Whether each lookup fails after 15 seconds.
     var lookupsTimeOut = false
     /// One in this many packets is lost, or none if it is 0.
@@ -402,8 +404,11 @@ struct ClusterScene {
 
     private mutating func take(_ dial: Dial, from: Int, process: Int) {
         guard let target = reachable(dial.to, from: from), dial.awaitsReply || !unheard.contains(from) else {
-            let end = GossipEvent.ended(dial.id, .failed("connection refused"))
-            later(.input(node: from, process: process, .gossip(end)), in: randomDelay())
+            let hangs = silent.contains { endpoint(of: $0) == dial.to }
+            let end = GossipEvent.ended(dial.id, .failed(hangs ? "i/o timeout" : "connection refused"))
+            later(
+                .input(node: from, process: process, .gossip(end)), in: hangs ? 10_000_000_000 : randomDelay()
+            )
             return
         }
         if case .user(let bytes) = dial.message, let part = try? ClusterCodec.decodePart(bytes) {

@@ -40,10 +40,8 @@ extension World {
     /// The node notices its pause, but its first exchanges fail.
     private mutating func suspendWithFailingCatchUp(_ machine: Int, using random: inout SeededRandom) {
         // Let the exchanges fail only if the catch-up asks again before its deadline. It does so after five
-        // gossip intervals, but not while it waits for a failed peer, whose address may never respond.
-        let asksAgain =
-            5 * plan.cluster.gossipInterval < Limits().catchUp.inSeconds
-            && view(machine)?.cluster?.failedPeers == 0
+        // gossip intervals.
+        let asksAgain = 5 * plan.cluster.gossipInterval < Limits().catchUp.inSeconds
         pauseUntilDead(machine, withClocks: false)
         run(until: second + Self.gossipToDead)
         postToAll(oldAlert("FirstDeath"), using: &random)
