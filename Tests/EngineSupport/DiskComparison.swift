@@ -73,10 +73,9 @@ struct DiskComparison: Sendable {
         // If a peer has sent a queued notification, its integration stays listed until the next write.
         row.missed.removeAll { !wanted.missed.contains($0) }
         if let current = wanted.watch {
-            // A review that changes nothing else is not written, and neither are the failures that a queue reports.
+            // A review that changes nothing else is not written.
             var watch: GroupWatch = stored.watch ?? GroupWatch()
             watch.reviewedAt = current.reviewedAt
-            watch.escalation.failures = current.escalation.failures
             row.watch = watch
         }
         return row == wanted

@@ -47,6 +47,8 @@ extension OnCall {
         if tables.route(of: group).hasDelays, watches[group]?.handledUpTo == now.wall {
             watches[group]?.handledUpTo = now.wall - GoDuration(nanoseconds: 1)
         }
+        // A queue reports a failure outside a flush, and the review writes only what it changes itself.
+        actions.append(.writeGroup(group))
         scheduleReview(group, in: .zero)
     }
 

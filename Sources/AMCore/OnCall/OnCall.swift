@@ -125,6 +125,7 @@ struct OnCall: Sendable {
             watches[group]?.escalation.failures.removeAll {
                 $0.integration == integration && $0.since >= since
             }
+            actions.append(.writeGroup(group))
         case .delivered(let integration, let group):
             removeFailures(of: integration, in: group)
             restoreLateFailures(of: group, tables)

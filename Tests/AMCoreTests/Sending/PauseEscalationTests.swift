@@ -41,6 +41,14 @@ struct PauseEscalationTests {
         #expect(Self.steps(&scene) == ["50 +A", "67 +B"])
     }
 
+    @Test func `a restart does not start the step of a page in a dead queue anew`() {
+        var scene = EngineScene(Self.fallback, firing: "A", "B", "C")
+        scene.respond = { $0.receiver == "team" ? .outage : .delivered(keep: nil) }
+        scene.advance(to: 12)
+        scene.restart()
+        #expect(Self.steps(&scene) == ["50 +A", "50 +B", "50 +C"])
+    }
+
     /// The service goes down at 110, when each group has a second alert. That of B resolves before its turn.
     @Test func `a page that is no longer needed has not failed with its queue`() {
         let settings = Settings.paced(steps: [.to("backup", after: 60, if: .failed)]) {
