@@ -67,6 +67,14 @@ import Testing
         #expect(network.names(0).contains("B {}"))
     }
 
+    @Test func `a node that becomes the first announces at once`() {
+        var network = SharingNetwork.afterPosts(to: [0, 1, 2])
+        network.stop(0)
+        network.post("B", to: [1], from: 20, until: 9000)
+        network.run(to: network.seconds + 0.03)
+        #expect(network.names(2).contains("B {}"))
+    }
+
     /// Prometheus posts every minute with an end in four, so a post arrives just when half of the time is left.
     @Test(.long, arguments: [-1.5, -0.5, -0.01, 0, 0.01, 0.5, 1.5], [0, 0.4, 0.8])
     func `if senders post to all nodes, only the first sends refreshes`(jitter: Double, phase: Double) {
