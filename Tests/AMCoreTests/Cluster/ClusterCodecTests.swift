@@ -171,6 +171,31 @@ import Testing
         #expect(contains(again, field(12, field(1, field(2, [0x62])))))
     }
 
+    @Test func `an unknown part of a silence is written back wherever it is`() throws {
+        let matcher = field(2, [0x61]) + field(3, [0x78])
+        let table: [(place: String, bytes: [UInt8])] = [
+            ("a number", [0x30, 1]), ("an operator in the legacy list", field(2, [0x08, 7] + matcher)),
+            ("a field of a matcher set", field(11, field(1, matcher) + field(2, matcher))),
+        ]
+        for (place, part) in table {
+            let bytes = field(1, field(1, [0x69]) + part)
+            let records = try ClusterCodec.decodeSilences([UInt8(bytes.count)] + bytes)
+            #expect(contains(ClusterCodec.encode(records.map { $0.silence() }), part), "\(place)")
+        }
+    }
+
+    @Test func `an unknown field of a full state is skipped`() throws {
+        let bytes = field(2, [0xFF]) + ClusterCodec.encodeFullState([(key: "sil", data: [])])
+        #expect(try ClusterCodec.decodeFullState(bytes).map(\.key) == ["sil"])
+    }
+
+    @Test func `of several receiver values with one key the last one counts`() throws {
+        let values = [1, 2].flatMap { field(8, field(1, [0x6B]) + field(2, [0x10, $0])) }
+        let bytes = field(1, field(2, []) + values)
+        let entry = try #require(try ClusterCodec.decodeLogEntries([UInt8(bytes.count)] + bytes).first)
+        #expect(entry.receiverValues.map(\.value) == [.int(2)])
+    }
+
     private func contains(_ bytes: [UInt8], _ part: [UInt8]) -> Bool {
         (0...max(0, bytes.count - part.count)).contains { bytes[$0...].starts(with: part) }
     }
