@@ -1,4 +1,5 @@
 import AMCore
+import AMGossip
 import AMText
 import Testing
 
@@ -54,6 +55,37 @@ import Testing
                 .count { view.life(of: $0, at: now) == .firing }
         }
         #expect(firing == [1, 0])
+    }
+
+    /// The node's clock is an hour behind. The sender gives either both times or none.
+    @Test(arguments: [false, true])
+    func `a node with a wrong clock corrects the times that it chooses, but not those of the sender`(
+        hasTimes: Bool
+    ) {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.cluster = ClusterSettings(
+            gossip: GossipSettings(name: NodeName("a"), advertised: ClusterScene.endpoint(0)))
+        var scene = EngineScene(.simple(), options: options)
+        for (number, name) in [(1, "b"), (2, "c")] as [(UInt64, String)] {
+            var status = PeerMessage(from: NodeName(name))
+            status.wall = scene.wall(3_600)
+            let data = status.encoded(withDifferences: false)
+            let part = ClusterCodec.encodePart(key: PeerMessage.key, data: data)
+            scene.turn([.gossip(.received(.accepted(number), .user(part)))])
+        }
+        scene.post(["alertname": "A"], from: hasTimes ? 3_500 : nil, until: hasTimes ? 4_000 : nil)
+        let expected = AlertTimes(
+            startsAt: scene.wall(hasTimes ? 3_500 : 3_600), endsAt: scene.wall(hasTimes ? 4_000 : 3_900),
+            updatedAt: scene.wall(3_600), isTimeout: !hasTimes)
+        #expect(scene.value.view().alerts[0]?.times == expected)
+    }
+
+    @Test func `a clock that is set right no longer waits for the slower clock of the peer`() {
+        var time = ClusterTime(tolerance: .seconds(5))
+        _ = time.begin(Now(wall: Self.epoch + .hours(1), steady: SteadyTime(nanoseconds: 0)))
+        time.consider([.hours(-1)])
+        _ = time.begin(Now(wall: Self.epoch, steady: SteadyTime(nanoseconds: 1)))
+        #expect(time.behind == .zero)
     }
 
     @Test func `setting the clock discards the correction`() {

@@ -188,6 +188,9 @@ import Testing
             Array(AlertBody(labels: [:], annotations: [:], generatorURL: "").bytes),
             [2, 1, 0x62, 1, 0x31, 1, 0x61, 1, 0x31, 0, 0], [1, 1, 0x61, 0, 0, 0],
             [1, 1, 0xFF, 1, 0x31, 0, 0], [1, 0, 1, 0x31, 0, 0], [0xFF, 0xFF, 0xFF, 0xFF, 0x7F, 0, 0],
+            // A repeated name; then a value, an annotation and a URL that are not UTF-8.
+            [2, 1, 0x61, 1, 0x31, 1, 0x61, 1, 0x32, 0, 0], [1, 1, 0x61, 1, 0xFF, 0, 0],
+            [1, 1, 0x61, 1, 0x31, 1, 1, 0xFF, 0, 0], [1, 1, 0x61, 1, 0x31, 0, 1, 0xFF],
         ]
         let refused = invalid.filter { AlertBody(checking: $0[...]) == nil }
         #expect(refused.count == invalid.count && AlertBody(checking: valid.bytes)?.bytes == valid.bytes)
