@@ -78,6 +78,8 @@ struct SharingNetwork {
     var brokenStreams = 0
     /// How much longer user messages take, in milliseconds.
     var streamDelay: Int64 = 0
+    /// How many more milliseconds a node's message about alerts takes, or nil if its stream fails.
+    var transit: ((_ from: Int, PeerMessage) -> Int64?)?
     /// The time since the beginning, in nanoseconds.
     private(set) var now: Int64 = 0
     /// The number of user messages on streams.
@@ -249,7 +251,7 @@ struct SharingNetwork {
         nodes[a].isUp && nodes[b].isUp && nodes[a].group == nodes[b].group
     }
 
-    private mutating func turn(_ node: Int, _ inputs: [Input]) {
+    mutating func turn(_ node: Int, _ inputs: [Input]) {
         let moment = moment(node)
         let turn = nodes[node].turn(inputs, at: moment)
         if let id = turn.installation { nodes[node].options.installation = id }
@@ -293,7 +295,7 @@ struct SharingNetwork {
     private mutating func dial(_ dial: Dial, _ node: Int) {
         guard let peer = nodes.firstIndex(where: { $0.endpoint == dial.to }) else { return }
         let isBroken = !dial.awaitsReply && random.below(1000) < brokenStreams
-        guard !isBroken, canReach(node, peer) else {
+        guard !isBroken, canReach(node, peer), let extra = transitTime(of: dial, from: node) else {
             later(node, 500, .inputs([.gossip(.ended(dial.id, .failed("unreachable")))]))
             return
         }
@@ -306,7 +308,15 @@ struct SharingNetwork {
             messages.append(SentMessage(from: node, to: peer, data: part.data, isCompressed: isCompressed))
         }
         let delay = 1 + Int64(random.below(20)) + (dial.awaitsReply ? 0 : streamDelay)
-        later(peer, delay, .request(from: node, process: nodes[node].process, dial))
+        later(peer, delay + extra, .request(from: node, process: nodes[node].process, dial))
+    }
+
+    private func transitTime(of dial: Dial, from node: Int) -> Int64? {
+        guard let transit, case .user(let bytes) = dial.message,
+            let part = try? ClusterCodec.decodePart(bytes), part.key == PeerMessage.key,
+            let message = try? PeerMessage(parsing: part.data)
+        else { return 0 }
+        return transit(node, message)
     }
 
     private mutating func accept(_ dial: Dial, from: Int, process: Int, _ node: Int) {
