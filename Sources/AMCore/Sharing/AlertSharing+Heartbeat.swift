@@ -63,11 +63,12 @@ extension AlertSharing {
         }
     }
 
-    /// Forgets peers that were lost long ago.
+    /// Forgets peers that were lost long ago. A node whose message arrived after it had left has no `lostAt`,
+    /// and would otherwise count as unreachable forever.
     private mutating func forgetLost() {
         // any order, each is looked at on its own
-        for (name, peer) in known {
-            if let lostAt = peer.lostAt, now.steady - lostAt > limits.lostPeerTimeout { known[name] = nil }
+        for (name, peer) in known where !peers.contains(name) {
+            if now.steady - (peer.lostAt ?? peer.receivedAt) > limits.lostPeerTimeout { known[name] = nil }
         }
     }
 
