@@ -46,7 +46,7 @@ extension Standing {
         case .unconfirmed:
             // List it only if the receiver's last notification had it as firing. Otherwise the receiver would
             // be paged for a problem that may be over.
-            // Scene: `the old entry of a failing integration brings no unconfirmed alert back`
+            // Scene: `a new alert of the same group pages, and its escalation counts from then`
             return known == .firing ? self : nil
         case .expiredUnheard:
             // Report it only if the receiver is waiting for its resolution. Otherwise the receiver was never
