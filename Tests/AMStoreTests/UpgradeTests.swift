@@ -68,9 +68,11 @@ import Testing
         #expect((3..<30).contains(failed))
     }
 
-    @Test func `a read that fails once during an upgrade loses nothing`() throws {
+    /// SQLite rolls the transaction back after the first of these errors, and keeps it after the second.
+    @Test(arguments: [SQLiteFailure.readCode, SQLITE_PERM])
+    func `a read that fails once during an upgrade loses nothing`(code: CInt) throws {
         let (source, whole) = try Self.earlier()
-        let layer = FaultLayer("upgrade-read")
+        let layer = FaultLayer("upgrade-read-\(code)")
         for failing in 1... {
             let (directory, reads) = (TestDirectory(), ConditionLock(0))
             source.copyAll(to: directory)
@@ -82,7 +84,7 @@ import Testing
                 }
                 guard isFailing else { return nil }
                 errno = ETIMEDOUT
-                return SQLITE_IOERR | 1 << 8
+                return code
             }
             try directory.start(layer.options).close()
             #expect(try directory.recovered() == whole, "read \(failing)")
@@ -90,16 +92,53 @@ import Testing
         }
     }
 
+    /// Times at the epoch: the flags say that each is the same as before.
+    private static let epochTimes: [UInt8] = [0x1C]
+
+    /// SQL that changes columns of the second alert, and gives it the right checksum.
+    private static func update(
+        _ body: AlertBody, sequence: UInt64 = 1, cut: UInt64 = 33, times: [UInt8] = epochTimes
+    ) -> String {
+        var sum = RowSum(1)
+        sum.add(sequence)
+        sum.add(cut)
+        times.withUnsafeBytes { sum.add($0) }
+        body.bytes.withUnsafeBytes { sum.add($0) }
+        let hex = times.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+        let columns = "sequence = \(sequence), cut = \(cut), times = x'\(hex)', sum = \(sum.value)"
+        return "UPDATE alert SET \(columns) WHERE slot = 1"
+    }
+
+    @Test func `a refresh of an earlier version applies unless the alert's row is newer`() throws {
+        let (source, whole) = try Self.earlier()
+        let alert = try #require(whole.alerts[1])
+        // The last refresh has the sequence number 258.
+        for (sequence, end) in [(258, alert.times.endsAt), (259, .epoch)] as [(UInt64, Timestamp)] {
+            let directory = TestDirectory()
+            source.copyAll(to: directory)
+            OpeningTests.sql(directory, Self.update(alert.body, sequence: sequence))
+            #expect(try directory.recovered().alerts[1]?.times.endsAt == end)
+        }
+    }
+
     @Test func `a damaged row of an earlier version costs only that row`() throws {
-        let (directory, whole) = try Self.earlier()
+        let (source, whole) = try Self.earlier()
+        let body = try #require(whole.alerts[1]).body
         var expected = whole
-        OpeningTests.sql(directory, "UPDATE alert SET body = x'01' WHERE slot = 1")
         (expected.alerts[1], expected.stateFiles) = (nil, SnapshotFileStamps())
-        let journal = try directory.start()
-        #expect(try journal.load() == expected)
-        #expect(journal.failure == nil)
-        #expect(journal.damagedFiles == 1)
-        journal.close()
-        #expect(try directory.recovered() == expected)
+        for sql in [
+            "UPDATE alert SET body = x'01' WHERE slot = 1", "UPDATE alert SET times = x'1C' WHERE slot = 1",
+            Self.update(body, times: Self.epochTimes + [0]), Self.update(body, cut: 32),
+        ] {
+            let directory = TestDirectory()
+            source.copyAll(to: directory)
+            OpeningTests.sql(directory, sql)
+            let journal = try directory.start()
+            #expect(try journal.load() == expected, "\(sql)")
+            #expect(journal.failure == nil)
+            #expect(journal.damagedFiles == 1)
+            journal.close()
+            #expect(try directory.recovered() == expected)
+        }
     }
 }
