@@ -28,6 +28,34 @@ import Testing
         }
     }
 
+    @Test func `rare values are read as they were written`() throws {
+        var times = AlertTimes(startsAt: .epoch, endsAt: .zero, updatedAt: .epoch, isTimeout: true)
+        times.hasFormat6Flag = true
+        // The row `node` has no checksum, so damage can give a time any fraction. It is written again.
+        times.updatedAt.nanoseconds = -1_000_000
+        var rows = Array(repeating: RowWriter(), count: 3)
+        var (writer, reader) = (TimesRowCodec(), TimesRowCodec())
+        writer.write(times, to: &rows[0])
+        let found = rows[0].read { bytes in
+            var row = RowReader(bytes)
+            return reader.read(from: &row)
+        }
+        #expect(found == times)
+
+        GapsRowCodec.write([], to: &rows[1])
+        #expect(rows[1].read { GapsRowCodec.read($0) } == [])
+
+        // Swift considers these equal, but they match different labels.
+        let values = ["\u{E9}", "e\u{301}"]
+        let silence = Silence(
+            id: "s", matcherSets: [values.map { SilenceMatcher(name: "a", op: .regexp, value: $0) }],
+            startsAt: .epoch, endsAt: .epoch, updatedAt: .epoch, createdBy: "", comment: "", expiresAt: .epoch
+        )
+        SilenceRowCodec.write(silence, to: &rows[2])
+        let read = try #require(rows[2].read { SilenceRowCodec.read($0, id: "s") })
+        #expect(read.matcherSets.joined().map { Array($0.value.utf8) } == values.map { Array($0.utf8) })
+    }
+
     private static func groups(in bytes: [UInt8]) -> [UInt64]? {
         bytes.withUnsafeBytes { bytes in
             var row = RowReader(bytes)
@@ -166,7 +194,8 @@ import Testing
             body([]), body([("a", "b"), ("b", "c")]), body([("b", "c"), ("a", "b")]),
             body([("a", "b"), ("a", "c")]),
             body([("a", "")]), body([], [("a", "")]), body([], [("b", ""), ("a", "")]),
+            body([], [("", "a")]),
         ]
-        #expect(results == [true, true, false, false, false, true, false])
+        #expect(results == [true, true, false, false, false, true, false, true])
     }
 }
