@@ -38,6 +38,15 @@ import Testing
         #expect(try run(at: 2) == 1)
     }
 
+    @Test func `a server that has lost the directory does not reset the count of its successor`() throws {
+        let journal = try directory.open()
+        _ = journal.countStart(lasting: .minutes(10))
+        directory.removeAll()
+        _ = try run(at: 0)
+        journal.close()
+        #expect(try run(at: 2) == 1)
+    }
+
     @Test(arguments: ["", "3", "x y", "1 2 3", "9223372036854775807 9223372036854775807", "\u{0}\u{7F}"])
     func `a damaged file counts no start, and is replaced`(text: String) throws {
         directory.write("amserver.starts", text.utf8)

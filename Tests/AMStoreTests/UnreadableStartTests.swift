@@ -143,6 +143,17 @@ import Testing
         #expect(try directory.recovered() == JournalContents(Self.state))
     }
 
+    @Test func `failed reads count toward damage only while they are consecutive`() throws {
+        let (disk, directory) = (Disk("interrupted"), try Self.filled(killed: false))
+        disk.set(Disk.Fault(error: EIO))
+        let (journal, _) = try Self.start(directory, disk)
+        for probe in 1...Outage.maxBadReads + 1 {
+            disk.set(Disk.Fault(error: EIO, failsWrites: probe == Outage.maxBadReads))
+            #expect(throws: JournalFailure.self) { try journal.probe() }
+        }
+        withExtendedLifetime(directory) {}
+    }
+
     @Test func `a file that stays unreadable on a disk that writes is set aside in the end`() throws {
         let (disk, directory) = (Disk("sector"), try Self.filled(killed: false))
         let before = directory.read("amserver.db")
