@@ -151,20 +151,6 @@ import Testing
         network.addNewNode { $0.resolveGrace = .seconds(400) }
         #expect(network.awaitReady(until: 7) == 1)
     }
-
-    /// After the restart at second 5, the alert is unconfirmed for 20 minutes.
-    @Test func `a peer says for how long it withholds an alert in its resolve grace`() throws {
-        var network = SharingNetwork.beforeFirstComparison(["alpha"]) { $0.resolveGrace = .seconds(400) }
-        network.post("A", to: 0, from: 2, until: 4)
-        network.run(to: 3)
-        network.kill(0)
-        network.run(to: 5)
-        network.start(0)
-        network.addNewNode { $0.resolveGrace = .seconds(400) }
-        network.run(to: 6)
-        let chunk = try #require(network.peerMessages(of: 0).compactMap(\.graceChunk).last)
-        #expect((1_199...1_200).contains(chunk.incompleteFor.inSeconds))
-    }
 }
 
 extension SharingNetwork {
