@@ -72,7 +72,9 @@ import Testing
         layer.setOpeningsBlocked(false)
         let isCopied = Self.becomesTrue(writer.checkpointer.shared) { $0.passes == 1 && !$0.isBusy }
         reported.change { $0.isHeld = false }
-        // The probe is answered when the writer has finished the second commit.
+        // A commit without changes writes no page either.
+        writer.submit([], number: 3)
+        // The probe is answered when the writer has finished these commits.
         let isProbed = ConditionLock(false)
         writer.probe { _ in isProbed.change { $0 = true } }
         let isOver = Self.becomesTrue(isProbed) { $0 }
