@@ -44,6 +44,28 @@ import Testing
         #expect(node.resumes == [17])
     }
 
+    @Test(arguments: [(true, 13), (false, 12)] as [(Bool, Double)])
+    func `a node without a live peer waits for one that had failed`(responds: Bool, resumesAt: Double) {
+        var node = HandDrivenCluster.settled(peers: 1)
+        node.hearGone(1)
+        node.handle(Self.pause)
+        node.run(to: 12)
+        if responds { node.respond(1) } else { node.endStream(to: 1) }
+        node.run(to: 20)
+        #expect(node.resumes == [resumesAt])
+    }
+
+    @Test func `the response of a failed peer is enough if the live one refuses`() {
+        var node = HandDrivenCluster.settled(peers: 2)
+        node.hearGone(2)
+        node.handle(Self.pause)
+        node.endStream(to: 1)
+        node.run(to: 10.5)
+        node.respond(2)
+        node.run(to: 12)
+        #expect(node.resumes == [11.5] && node.dialled == [1, 2])
+    }
+
     @Test func `a node that pauses again and again still notifies`() {
         var node = HandDrivenCluster.settled(peers: 1)
         for second in stride(from: 14.0, through: 50, by: 4) {
