@@ -242,6 +242,9 @@ import Testing
         #expect(reserve.size == 64 << 10)
         reserve.resize(to: 8192)
         #expect(reserve.size == 8192)
+        // No half of this size fits exactly, so the room is taken in several steps.
+        Self.withLittleRoom { reserve.resize(to: 8192 + 80_000) }
+        #expect((56 << 10...64 << 10).contains(reserve.size))
         withExtendedLifetime(directory) {}
     }
 

@@ -253,6 +253,17 @@ import Testing
         #expect(directory.names.contains(Reserve.name))
     }
 
+    @Test func `a failed rewrite leaves the reserve of a journal that could never be opened`() throws {
+        let (observer, directory) = (Observer("reserve-unopened"), TestDirectory())
+        directory.write(Reserve.name, repeatElement(0, count: 8192))
+        directory.blockWrites()
+        let writer = try observer.writer(directory.start(observer.options()))
+        writer.rewrite(number: 1) { _ in }
+        writer.stop()
+        #expect(observer.reports == ["1 failed"])
+        #expect(directory.read(Reserve.name).count == 8192)
+    }
+
     @Test func `the log restarts after each background checkpoint that a commit has overtaken`() throws {
         let (observer, directory) = (Observer("restart"), TestDirectory())
         let writer = try observer.writer(
