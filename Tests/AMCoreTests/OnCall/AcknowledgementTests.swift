@@ -223,6 +223,15 @@ struct AcknowledgementTests {
         #expect(scene.pages(until: 400) == ["110 team ~A+B new alerts added"])
     }
 
+    @Test func `two of them hold the alerts of a sender whose clock is ahead`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        for (name, second) in [("B", 20), ("C", 30)] as [(String, Int64)] {
+            scene.post(["alertname": name], from: Double(second + 60), until: 9_000)
+            scene.acknowledge("A|B|C", second...5_000)
+        }
+        #expect(scene.pages(until: 150) == [])
+    }
+
     @Test func `its posted start is ignored, even if that is after its end`() {
         var scene = EngineScene(.onCall(), firing: "A")
         var draft = SilenceDraft("A", 20...500, SilenceDraft.acknowledging)

@@ -86,6 +86,15 @@ struct EscalateSelectionTests {
         #expect(scene.escalate(at: 80) == "Escalated to backup")
     }
 
+    @Test func `a step whose alerts were all resolved is paged again, even for an older alert`() {
+        var scene = EngineScene(.onCall(steps: Self.steps), firing: "B")
+        scene.resolve("B", at: 50)
+        scene.advance(to: 150)
+        scene.post(["alertname": "A"], from: 0, until: 9_000)
+        scene.acknowledge("A", 165...5_000)
+        #expect(scene.escalate(at: 170) == "Escalated to backup")
+    }
+
     @Test func `a request that arrives after the same one changes nothing`() {
         var scene = EngineScene(.onCall(steps: Self.steps), firing: "A")
         scene.acknowledge("A", 20...5_000)

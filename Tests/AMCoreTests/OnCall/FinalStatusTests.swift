@@ -103,6 +103,14 @@ struct FinalStatusTests {
         #expect(scene.pages(until: 900) == ["150 team +A no longer muted"])
     }
 
+    @Test func `a late failure of the participant who is on call starts the step`() {
+        var settings = Self.settings(after: 30)
+        settings.route.receiver = "rota"
+        var scene = EngineScene(settings, firing: "A")
+        scene.end(0, "no-answer", at: 70)
+        #expect(scene.pages(until: 150) == ["100 backup +A notification failed: one/webhook[0]"])
+    }
+
     @Test func `a failure of a step's receiver, or of a participant who has handed over, starts nothing`() {
         let steps: [EscalationStep] = [.to("backup", after: 20), .to("all", after: 250, if: .failed)]
         var scene = EngineScene(.onCall(steps: steps, route: { $0.receiver = "rota" }), firing: "A")

@@ -66,6 +66,19 @@ struct SilenceAnnotationTests {
         #expect(scene.disk.silences[id]?.endsAt == scene.wall(400))
     }
 
+    @Test(arguments: [[:], ["amserver_until_resolved": "5m"]] as [LabelSet])
+    func `a silence that is not counting keeps no resolved alert`(annotations: LabelSet) {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.alertGCInterval = .seconds(30)
+        options.limits.resolvedResendWait = .zero
+        var scene = EngineScene(.simple(interval: 50), options: options)
+        scene.set(SilenceDraft("A|B", 0...9_000, annotations), at: 0)
+        for name in ["A", "B"] { scene.fire(name, at: 10) }
+        scene.resolve("A", at: 20)
+        scene.advance(to: 130)
+        #expect(scene.disk.alerts.count == 1)
+    }
+
     @Test func `ending the running occurrence keeps the series, ending the pending one ends it`() throws {
         var scene = Self.scene()
         let id = scene.set(SilenceDraft("A", 0...600, ["amserver_repeat": "tue,Thursday"]), at: 30)

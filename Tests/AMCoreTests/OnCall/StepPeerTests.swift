@@ -68,12 +68,15 @@ struct StepPeerTests {
         #expect(scene.times(of: "backup", until: 300) == [275])
     }
 
-    @Test func `a new node counts from the failure that its peer has seen`() {
-        let settings = Settings.onCall(steps: [.to("backup", after: 100, if: .failed)]).withMail
+    @Test(arguments: [("team", "team"), ("rota", "one")])
+    func `a new node counts from the failure that its peer has seen`(receiver: String, person: String) {
+        var settings = Settings.onCall(steps: [.to("backup", after: 100, if: .failed)]).withMail
+        settings.route.receiver = receiver
+        settings.receivers[3].integrations = settings.receivers[0].integrations
         var (scene, peer) = (EngineScene(settings), EngineScene(settings, firing: "A"))
-        peer.reject("team/webhook[0]")
+        peer.reject("\(person)/webhook[0]")
         peer.advance(to: 10)
-        scene.reject("team/webhook[0]")
+        scene.reject("\(person)/webhook[0]")
         scene.advance(to: 50)
         scene.mergeLog(of: peer)
         scene.post(["alertname": "A"], from: 0, until: 9_000)

@@ -18,6 +18,19 @@ struct StepRouteTests {
         #expect(scene.pages(until: 105) == [])
     }
 
+    @Test(arguments: [false, true])
+    func `a first step does not count from a repeat that was sent without steps`(hadSteps: Bool) {
+        func settings(_ steps: [EscalationStep]) -> Settings {
+            .onCall(repeatAfter: 90, steps: steps) { $0.notifyAcknowledged = true }
+        }
+        var scene = EngineScene(settings(hadSteps ? [.to("backup", after: 900)] : []), firing: "A")
+        scene.advance(to: 20)
+        if hadSteps { scene.turn([.reload(settings([]), generation: 1)]) }
+        scene.advance(to: 150)
+        scene.turn([.reload(settings([.to("backup", after: 30)]), generation: 2)])
+        #expect(scene.times(of: "backup", until: 200) == [])
+    }
+
     @Test func `a step that a reload makes overdue is sent at once`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 900)]), firing: "A")
         scene.advance(to: 50)
@@ -86,6 +99,16 @@ struct StepRouteTests {
         #expect(scene.pages(until: 200).map { $0.drop { $0 != " " } } == [" crew -A all alerts resolved"])
     }
 
+    @Test func `a receiver that replaces another is paged for an alert whose acknowledgement has ended`() {
+        var settings = Settings.onCall()
+        var scene = EngineScene(settings, firing: "A")
+        scene.acknowledge("A", 20...60)
+        scene.advance(to: 70)
+        (settings.receivers[0].name, settings.route.receiver) = ("crew", "crew")
+        scene.turn([.reload(settings, generation: 1)])
+        #expect(scene.times(of: "crew", until: 100) == [70])
+    }
+
     @Test func `an acknowledged alert stays open after a rename, although a message omits it`() {
         var settings = Settings.onCall()
         var scene = EngineScene(settings, firing: "A")
@@ -146,6 +169,17 @@ struct StepRouteTests {
         scene.set(SilenceDraft("A", 250...900), at: 250)
         scene.post(["alertname": "C", "team": "1"], until: 9_000)
         #expect(scene.pages(until: 320, after: 250) == ["310 team +B+C new alerts added"])
+    }
+
+    @Test func `a route pages its receiver although the step of a route with equal matchers hangs there`() {
+        let settings = Settings.onCall().twoRoutes {
+            $0.escalation = [.to("backup", after: 10)]
+            ($1.receiver, $1.escalation, $1.groupWait) = ("backup", [.to("all", after: 900)], .seconds(30))
+        }
+        var scene = EngineScene(settings, firing: "A")
+        scene.hang("backup")
+        scene.fire("B", at: 25)
+        #expect(scene.pages(until: 50, after: 25) == ["30 backup +A+B first notification"])
     }
 
     @Test func `a step is sent although the same step of a route with equal matchers has failed`() {

@@ -238,6 +238,23 @@ struct StepTimerTests {
         #expect(try #require(scene.disk.silences["a"]).updatedAt > scene.wall(25))
     }
 
+    @Test func `a peer's earlier edit of the acknowledgement does not undo a request`() {
+        let steps: [EscalationStep] = [.to("backup", after: 100), .to("all", after: 200)]
+        var scene = EngineScene(.onCall(steps: steps), firing: "A")
+        let id = scene.acknowledge("A", 20...900)
+        scene.escalate(at: 50)
+        scene.merge(SilenceDraft("A", 20...950, SilenceDraft.acknowledging, id: id), at: 55, delay: 10)
+        #expect(scene.times(of: "all", until: 260) == [250])
+    }
+
+    @Test func `a request does not bring forward the step of the next escalation`() {
+        let settings = Settings.onCall(steps: [.to("backup", after: 100)], route: { $0.receiver = "nobody" })
+        var scene = EngineScene(settings, firing: "A")
+        scene.escalate(at: 20)
+        scene.acknowledge("A", 30...60)
+        #expect(scene.times(of: "backup", until: 170) == [20, 160])
+    }
+
     // MARK: Mutes
 
     @Test func `after a time interval, the steps of an escalated alert start again`() {
