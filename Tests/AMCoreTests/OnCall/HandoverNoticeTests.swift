@@ -162,6 +162,25 @@ struct HandoverNoticeTests {
         #expect(delivered.map { "\(Int($0.at)) \(ClusterScene.name($0.node))" } == [expected])
     }
 
+    /// The page for `A` makes the notice wait until 315.
+    @Test func `a node that was paused does not repeat a queued notice that a peer has sent`() {
+        var settings = Self.settings(announce: ["team"]) { $0.pause = .seconds(20) }
+        settings.route.receiver = "team"
+        var scene = ClusterScene(settings, count: 2)
+        scene.run(to: 285)
+        scene.post(["alertname": "A"], until: 9_000, to: [0, 1])
+        scene.run(to: 305)
+        scene.pause(0)
+        scene.run(to: 360)
+        scene.resume(0)
+        scene.run(to: 380)
+        let sent = scene.notifications.filter { $0.notification.receiver == "team" }
+        #expect(
+            sent.map { "\(ClusterScene.name($0.node)) \($0.notification.names)" } == [
+                "a +A", "b +OnCallHandover",
+            ])
+    }
+
     @Test func `a peer records the notice with its alert`() {
         var scene = ClusterScene(Self.settings(), count: 2) { $1.events = .all }
         scene.run(to: 400)

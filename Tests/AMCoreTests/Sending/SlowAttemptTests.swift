@@ -179,6 +179,13 @@ extension EngineScene {
         #expect(scene.attempts(until: 200, of: email) == ["0 +A", "160 +A"])
     }
 
+    @Test func `on a route with steps too, the repeat interval counts from the end of an attempt`() throws {
+        var scene = EngineScene(
+            slow: .tutorial(interval: 100, repeatAfter: 150, steps: [.to("backup", after: 9_000)]))
+        try scene.endEmail(at: 60)
+        #expect(scene.attempts(until: 310, of: email) == ["0 +A", "300 +A"])
+    }
+
     @Test func `one slow call for several groups rings once`() throws {
         var settings = Settings.tutorial { ($0.pause, $0.sender) = (.seconds(15), 1) }
         settings.route.groupBy = .names(["alertname"])
@@ -331,6 +338,15 @@ extension EngineScene {
             scene.attempts(until: 700, of: email) == ["0 +A", "\(Int(at)) +A", "\(Int(at) + 1) +A", "27 -A"])
         #expect(scene.attempts(until: 700).map { $0.suffix(2) } == ["+A", "-A"])
         #expect(scene.value.tableSizes.groups == 0)
+    }
+
+    @Test func `the page of a catch-up is sent again after an edit although its alert has resolved`() throws {
+        var scene = EngineScene(slow: .tutorial())
+        scene.fire("B", at: 5)
+        try scene.endEmail(at: 12)
+        scene.resolve("B", at: 13)
+        Self.edit(&scene, at: 14)
+        #expect(scene.attempts(until: 15, of: email) == ["0 +A", "12 +A+B", "14 +A+B"])
     }
 
     @Test func `an interrupted page waits for its pause`() throws {

@@ -121,6 +121,16 @@ import Testing
         #expect(scene.pages(until: 1000, after: 100).map { $0.prefix(3) } == ["180"])
     }
 
+    /// The group keeps `A`, because each email about its resolution hangs until its deadline.
+    @Test func `a repeated resolution leaves group_wait to the next alert`() {
+        var scene = EngineScene(Self.settings.withMail, firing: "A")
+        scene.resolve("A", at: 50)
+        scene.respond = { $0.integration.kind == "email" ? nil : .delivered(keep: nil) }
+        scene.repeatEnd(of: "A", 0...50, at: 640)
+        scene.fire("B", at: 650)
+        #expect(scene.attempts(until: 700) == ["30 +A", "330 -A", "680 -A+B"])
+    }
+
     @Test mutating func `a stored flush that is sooner takes place, and does not delay the next alert`() {
         scene.restart(after: 5)
         scene.fire("B", at: 320)
