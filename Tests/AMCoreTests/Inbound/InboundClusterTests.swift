@@ -28,6 +28,26 @@ struct InboundClusterTests {
         if shares { #expect(network.names(1) == network.names(0)) }
     }
 
+    /// The alert expires while its node is down.
+    @Test func `a recovery at a node that shares no alerts ends an unconfirmed alert`() throws {
+        var network = SharingNetwork()
+        network.add("first")
+        network.report("critical", to: 0)
+        network.kill(0)
+        network.run(to: 3_700)
+        network.start(0)
+        network.add("second", change: { $0.sharesAlerts = false })
+        network.run(to: 3_701)
+        func life() throws -> Life {
+            let times = try #require(network.nodes[0].disk.alerts.values.first).times
+            return network.nodes[0].value.view().life(of: times, at: network.wall(network.seconds))
+        }
+        #expect(try life() == .unconfirmed)
+        network.report(nil, to: 1)
+        network.run(to: 3_703)
+        #expect(try life() == .resolved)
+    }
+
     @Test(.long) func `records that have given way stay away, although a peer keeps them`() {
         var network = SharingNetwork()
         for (name, limit) in [("first", 10), ("second", 10), ("third", 1_000)] {

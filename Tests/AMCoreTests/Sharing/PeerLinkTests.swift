@@ -44,6 +44,17 @@ import Testing
         #expect(network.peerMessages(of: 0).flatMap(\.records).count == 6)
     }
 
+    /// The peer would ignore a refresh of an alert that it lacks, and then get the alert with its former end.
+    @Test func `a refresh does not overtake its alert while that waits for the disk`() {
+        var network = SharingNetwork.beforeFirstComparison()
+        network.nodes[0].commitDelay = 1_000
+        network.post("A", to: 0, from: 2, until: 4.4)
+        network.run(to: 2.5)
+        network.post("A", to: 0, from: 2, until: 900)
+        network.run(to: 4.2)
+        #expect(network.listed(1) == ["A 2.0 900.0 {}"])
+    }
+
     /// The link has room for `B` at second 3.1, and its refresh waits for the commit of `C` until second 3.5.
     @Test func `a new alert that waited is sent although its refresh waits for the disk`() {
         var network = Self.narrow(milliseconds: 100)

@@ -22,6 +22,16 @@ import Testing
         #expect(view.life(of: times, at: view.corrected(node.now).wall) == .firing)
     }
 
+    /// By the node's own clock, the alert has already expired.
+    @Test func `an alert pages if its message is the one that outvotes the node's fast clock`() {
+        var node = Node(0, settings: .simple(wait: 0, interval: 600))
+        node.peerSkew = -8
+        node.receive(from: "b")
+        node.receive(Version("c", at: 2, 2...6))
+        node.run(to: 11)
+        #expect(node.engine.tableSizes.logEntries == 1)
+    }
+
     /// The message of `d` arrives before the news that it has joined.
     @Test(arguments: [true, false], ["a", "d"])
     func `an unsent update of a node with a fast clock loses against a later resolution`(
@@ -149,6 +159,23 @@ import Testing
             }
             node.run(to: 15)
             #expect(node.sent.first { $0.message.fetchStep != nil }?.at == againAt)
+        }
+    }
+
+    /// The source has all alerts by the second step, but may have lacked some in the buckets of the first.
+    @Test func `a source that was still fetching in an earlier step is not enough`() throws {
+        var asking = Node(at: 0.1, change: { $0.cluster?.settleTimeout = .seconds(60) })
+        asking.run(to: 1)
+        for wasFetching in [true, false] {
+            var node = asking
+            for (next, isFetching) in [(5, wasFetching), (PeerMessage.buckets, false)] {
+                let request = try #require(node.sent.last { $0.message.fetchStep != nil })
+                var step = try #require(request.message.fetchStep)
+                step.bucket = next
+                if isFetching { step.isPeerFetching = true }
+                node.receive(from: request.to) { $0.fetchStep = step }
+            }
+            #expect(node.engine.hasClusterState == !wasFetching)
         }
     }
 

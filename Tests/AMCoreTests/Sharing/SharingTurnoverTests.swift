@@ -81,15 +81,20 @@ struct SharingTurnoverTests {
         #expect([0, 1].map(network.names) == [[], []])
     }
 
-    @Test func `a restored alert that is posted again takes the earlier start of a peer that joins later`() {
+    @Test(arguments: [false, true])
+    func `a restored alert that is posted again takes the earlier start of a peer that joins later`(
+        isBesideUnconfirmed: Bool
+    ) {
         var network = SharingNetwork(settings: .simple(wait: 600))
         network.peerLists = [0: [], 1: []]
         for name in ["alpha", "bravo"] { network.add(name) }
         network.run(to: 2)
         network.post("A", to: 0, from: 0, until: 900)
         network.post("A", to: 1, from: 1, until: 900)
+        if isBesideUnconfirmed { network.post("B", to: 1, from: 1, until: 3.2) }
         network.run(to: 3)
         network.kill(1)
+        network.run(to: 3.5)
         network.peerLists = [:]
         network.start(1)
         network.post("A", to: 1, from: 1, until: 901)
