@@ -416,6 +416,16 @@ struct AckLinkTests {
         #expect(try scene.linked().absence == .resolved)
     }
 
+    @Test func `a reload that keeps the routes leaves no doubt that a link's alerts are over`() throws {
+        let settings = Settings.onCall(route: { $0.groupBy = .names(["alertname"]) })
+        var scene = EngineScene(settings, firing: "A")
+        scene.advance(to: 15)
+        scene.post(["alertname": "B"], from: 0, until: 900)
+        scene.resolve("A", at: 20)
+        scene.turn([.reload(settings, generation: 1)])
+        #expect(try scene.linked().absence == .resolved)
+    }
+
     @Test func `an unconfirmed message does not cover an old alert that was muted when it was sent`() throws {
         var scene = Self.scene("web1", "web2")
         scene.silence(host: "web2", 0...120)

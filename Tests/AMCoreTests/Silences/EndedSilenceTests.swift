@@ -91,6 +91,15 @@ struct EndedSilenceTests {
         #expect(Self.silencedBy(scene) == [ids[0]])
     }
 
+    /// The peers' clocks are ahead. One has expired the silence before it began, and another has then edited it.
+    @Test func `an edit that wins over an expiry mutes an alert that arrived between the two`() {
+        var scene = EngineScene(.onCall())
+        scene.merge(SilenceDraft("A", 8...8, id: "s"), at: 5, delay: -3)
+        scene.fire("A", at: 6)
+        scene.merge(SilenceDraft("A", 10...500, id: "s"), at: 7, delay: -3)
+        #expect(scene.pages(until: 20) == [])
+    }
+
     @Test func `forgotten silences leave no slots, and the others go on as before`() {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
         (options.retention, options.maintenanceInterval) = (.seconds(1), .seconds(50))

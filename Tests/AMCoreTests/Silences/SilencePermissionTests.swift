@@ -28,6 +28,16 @@ struct SilencePermissionTests {
         #expect((permission.rejection(of: try Self.silence(matchers), isStored: false) == nil) == isAllowed)
     }
 
+    @Test func `a team may not acknowledge a page to the schedule of another team`() throws {
+        var (settings, route) = (Settings.onCall(), Route(receiver: "rota"))
+        route.matchers = try Self.matchers("team=db")
+        settings.route.children = [route]
+        let silence = try Self.silence(
+            "alertname=ManualPage,amserver_on_call=rota,__amserver_page__=1", SilenceDraft.acknowledging)
+        let permission = SilencePermission(scopes: [try Self.matchers("team=web")], bypassScopes: [])
+        #expect(permission.rejection(of: silence, isStored: false, settings) != nil)
+    }
+
     @Test(arguments: [("=1", true, true), (#"=~".+""#, true, false), ("=1", false, false)])
     func `a team may acknowledge single pages to its schedule, and mute none`(
         page: String, isAcknowledgement: Bool, isAllowed: Bool

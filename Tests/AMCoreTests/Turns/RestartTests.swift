@@ -186,6 +186,18 @@ import Testing
         #expect(scene.pages(until: 20, after: -1).map { $0.hasSuffix("+A first notification") } == [true])
     }
 
+    @Test func `a firing alert keeps its resolve grace although damage has left it in no group`() {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.resolveGrace = .hours(1)
+        var scene = EngineScene(.simple(interval: 500), options: options)
+        scene.post(["alertname": "A"], until: 30)
+        scene.advance(to: 5)
+        scene.disk.alerts[0]?.groups = []
+        scene.disk.groups = [:]
+        scene.restart(options)
+        #expect(scene.pages(until: 2_000, after: 1) == [])
+    }
+
     enum Start: CaseIterable { case ordinary, withoutTimeOfStop, withClockSetBack, fromFormat6 }
 
     @Test(arguments: Start.allCases) func `a start keeps the times of stored alerts`(start: Start) {
