@@ -111,6 +111,12 @@ import Testing
         #expect(!node.cluster.isDelayingNotifications)
     }
 
+    @Test func `a node without peers does not wait after a pause`() {
+        var node = HandDrivenCluster.settled(peers: 0)
+        node.handle(Self.pause)
+        #expect(node.resumes == [10])
+    }
+
     /// The flush is due in second 6.
     @Test(arguments: [(0, 6.5, "6 a +A -"), (15, 8, "9 a +A -")] as [(Int64, Double, String)])
     func `a turn that is over two seconds late leaves a second to read the peers' messages`(

@@ -48,6 +48,15 @@ import Testing
         #expect(node.readyAt == 5)
     }
 
+    @Test func `a peer that refuses does not let a node notify before a slow peer has responded`() {
+        var node = HandDrivenCluster(names: 2) { $0.settleTimeout = .zero }
+        node.find([1, 2])
+        node.endStream(to: 1)
+        node.run(to: 3)
+        node.respond(2)
+        #expect(node.resumes == [3])
+    }
+
     @Test func `with an older peer a node waits for a second without a step after it has joined`() {
         var node = HandDrivenCluster(names: 1)
         node.find([1])

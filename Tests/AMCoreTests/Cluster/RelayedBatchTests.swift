@@ -25,6 +25,19 @@ import Testing
         #expect(sender.end(["b"]) == [])
         #expect(sender.setSilence() == ["b", "c", "d"])
     }
+
+    @Test func `a node that once missed a silence still relays log entries`() {
+        var sender = Sender()
+        _ = sender.setSilence()
+        _ = sender.end(["b", "d"])
+        let relayed = sender.end(["c"], .failed("reset"))
+        _ = sender.end(relayed)
+        // An inbound event writes log entries at once.
+        let now = ClusterScene.epoch.wall + .seconds(1)
+        let batch = AlertBatch(InboundPost("A", "critical", at: now), now: now)
+        _ = sender.turn([.alerts(batch, RequestID(number: 2))])
+        #expect(sender.end(["b"], .failed("reset")).contains("b through c"))
+    }
 }
 
 /// The first of four nodes, which sends all changes on streams. The test decides how each stream ends. Each

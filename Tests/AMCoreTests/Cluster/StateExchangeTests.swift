@@ -61,6 +61,26 @@ import Testing
         #expect(silence.endsAt == scene.wall(1) && silence.startsAt <= silence.endsAt)
     }
 
+    /// By its wrong clock, the first node drops the silence. It remembers the id, because of the edit.
+    @Test func `a node whose clock was ahead does not end a silence on its peer`() {
+        var scene = ClusterScene(.simple(), count: 2) { _, options in
+            (options.retention, options.maintenanceInterval) = (.seconds(1), .seconds(1))
+        }
+        scene.run(to: 0.1)
+        let id = scene.silence("A", until: 900, at: 0)
+        scene.run(to: 0.5)
+        scene.silence("A", id: id, until: 900, comment: "edited", at: 0)
+        scene.run(to: 1.5)
+        scene.kill(1)
+        scene.skew(0, 1_000)
+        scene.run(to: 4)
+        #expect(scene.silence(id, at: 0) == nil)
+        scene.skew(0, 0)
+        scene.restart(1)
+        scene.run(to: 5)
+        #expect(scene.silence(id, at: 1)?.endsAt == scene.wall(900))
+    }
+
     @Test(arguments: [false, true]) func `an entry that arrives twice is forwarded once`(isShadow: Bool) {
         var scene = Self.node { if isShadow { $0.shadow = ShadowOptions(warmUp: .zero) } }
         let data = ClusterCodec.encode([scene.entry(at: 0, firing: "A")])

@@ -48,6 +48,23 @@ struct InboundClusterTests {
         #expect(try life() == .resolved)
     }
 
+    @Test func `an alert that is over leaves its place in the reserve of a peer too`() {
+        var network = SharingNetwork(settings: .simple())
+        for name in ["first", "second"] {
+            network.add(
+                name, change: { ($0.settleTimeout, $0.peerTimeout) = (.zero, .seconds(1)) },
+                options: { ($0.perAlertnameLimit, $0.limits.inbound.reserve) = (1, 1) })
+        }
+        network.run(to: 2)
+        for node in 0..<2 { network.post(["alertname": "A", "severity": "other"], to: node) }
+        for (severity, count) in [("critical", 2), (nil, 1), ("warning", 2)] {
+            network.report(severity, to: 0)
+            network.run(to: network.seconds + 30)
+            #expect(network.names(1).count == count, "\(severity ?? "recovery")")
+            #expect(network.names(1) == network.names(0))
+        }
+    }
+
     @Test(.long) func `records that have given way stay away, although a peer keeps them`() {
         var network = SharingNetwork()
         for (name, limit) in [("first", 10), ("second", 10), ("third", 1_000)] {

@@ -30,6 +30,16 @@ import Testing
         #expect((55...75).contains(seconds), "\(seconds)")
     }
 
+    /// The pause is too short for the shadow to lose its peers.
+    @Test func `the warm-up begins again after a pause`() throws {
+        var scene = ShadowScene(warmUp: 5)
+        scene.cluster.pause(shadow)
+        scene.run(to: 24)
+        scene.cluster.resume(shadow)
+        scene.run(to: 25)
+        #expect(try #require(scene.view?.judgesAfter) >= scene.cluster.wall(29))
+    }
+
     @Test func `a shadow that gets no alert says so`() {
         var scene = ShadowScene()
         scene.run(to: 60)
