@@ -130,6 +130,30 @@ struct AlertIntakeTests {
         #expect(scene.firing("severity") == ["other", "second"])
     }
 
+    @Test func `the end of an alert in the reserve makes no room at the limit of its name`() {
+        var scene = Self.scene { ($0.perAlertnameLimit, $0.limits.inbound.reserve) = (1, 1) }
+        scene.post(["alertname": "A", "severity": "other"], until: 900)
+        scene.report("A", "first", at: 0)
+        scene.report("A", nil, at: 3)
+        scene.advance(to: 4)
+        scene.post(["alertname": "A", "severity": "third"], until: 900)
+        #expect(scene.firing("severity") == ["other"])
+    }
+
+    /// Otherwise the resolved alerts that wait for a receiver could grow without bound.
+    @Test func `an inbound alert keeps its place in the reserve until its end is notified`() {
+        var scene = Self.scene(.simple(interval: 20)) {
+            ($0.perAlertnameLimit, $0.limits.inbound.reserve) = (1, 1)
+        }
+        scene.post(["alertname": "A", "severity": "other"], until: 900)
+        scene.report("A", "first", at: 0)
+        scene.report("A", nil, at: 3)
+        scene.report("A", "early", at: 10)
+        #expect(scene.firing("severity") == ["other"])
+        scene.report("A", "second", at: 30)
+        #expect(scene.firing("severity") == ["other", "second"])
+    }
+
     @Test func `at the limit on all alerts, a resolved one gives way although its sender may repeat it`() {
         var scene = Self.scene { $0.totalAlertLimit = 1 }
         scene.post(["alertname": "A", "host": "1"], until: 900)

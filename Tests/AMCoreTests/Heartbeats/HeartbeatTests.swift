@@ -150,6 +150,16 @@ struct HeartbeatTests {
         #expect(scene.pages == ["\(500 + grace) fires since \(Double(timeout))"])
     }
 
+    @Test func `senders get time after a start although the deadline passed during the shutdown`() throws {
+        var scene = Self.scene(try Self.job())
+        scene.advance(to: 99)
+        scene.turn([.stop])
+        scene.standStill(for: 2)
+        scene.restart(after: 5)
+        scene.beat(at: 120)
+        #expect(scene.pages == [])
+    }
+
     @Test func `a machine that stalls all the time raises the alert`() throws {
         var scene = Self.scene(try Self.job())
         while scene.seconds < 600 {

@@ -25,6 +25,16 @@ struct InboundRecordTests {
         #expect(scene.ends.map(\.annotations) == [["summary": summary]])
     }
 
+    @Test func `a recovery that was read just before the clock was set back is no timeout`() {
+        var scene = Self.scene()
+        scene.fail(Self.a, at: 0)
+        scene.advance(to: 10)
+        let post = InboundPost(Self.a, identity: nil, lasts: .zero, at: scene.wall(11))
+        scene.turn([.alerts(AlertBatch(post, now: scene.wall(11)), scene.request())])
+        scene.advance(to: 100)
+        #expect(scene.ends.map(\.annotations) == [["summary": "up"]])
+    }
+
     @Test func `a recovery needs the same value of each identifying label`() {
         var scene = Self.scene()
         for labels: LabelSet in [["alertname": "A", "host": "2"], ["alertname": "B", "host": "1"]] {
@@ -97,6 +107,15 @@ struct InboundRecordTests {
         post.events[0].firing += (1..<alerts).map { Fingerprint(of: ["alertname": "\($0)"]) }
         scene.turn([.alerts(AlertBatch(post, now: scene.now.wall), scene.request())])
         #expect(scene.firing.count == 1 && scene.recordCount == records)
+    }
+
+    @Test func `recoveries with the same labels make room for records at once`() {
+        var scene = Self.scene { $0.limits.inbound.records = 2 }
+        for name in ["B", "C", "D"] { scene.fail(["alertname": name], at: 0) }
+        for name in ["B", "C", "D"] { scene.recover(["alertname": name], at: 0.5) }
+        scene.fail(Self.critical, identity: Self.a, at: 0.5)
+        scene.recover(Self.a, identity: Self.a, at: 10)
+        #expect(scene.firing.isEmpty)
     }
 
     @Test func `making room for records repeats no notification`() {

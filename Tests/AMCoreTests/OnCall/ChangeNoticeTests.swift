@@ -104,14 +104,47 @@ struct ChangeNoticeTests {
                 == "10 team: Override created by me. one takes rota from team: 10:00 to 11:00.")
     }
 
+    @Test func `the copy of an earlier, long override does not lengthen a change`() {
+        var scene = EngineScene(Self.settings())
+        scene.set(.override(by: "team", 0...(100 * Self.day)), at: 0)
+        scene.set(.override(by: "two", of: nil, for: "one", 600...900), at: 10)
+        #expect(scene.disk.silences.count == 3)
+        #expect(
+            scene.changes(to: "one").last
+                == "10 one: Override created by me. two takes second from one: 08:10 to 08:15.")
+    }
+
     @Test func `a distant change has its year, and a long one its end`() {
         var scene = EngineScene(Self.settings())
         let id = scene.set(.override(by: "team", (200 * Self.day)...(400 * Self.day)), at: 0)
         scene.set(.override(by: "team", (200 * Self.day)...(401 * Self.day), id: id), at: 10)
+        scene.set(.override(by: "team", (201 * Self.day)...(402 * Self.day), id: id), at: 20)
         let endings = [
             "lasts until Sat 19 Feb 2028 08:00.", ": Sat 19 Feb 2028 08:00 to Sun 20 Feb 2028 08:00.",
+            "lasts until Mon 21 Feb 2028 08:00.",
         ]
         #expect(scene.changes(to: "team").elementsEqual(endings) { $0.hasSuffix($1) }, "\(scene.changes)")
+    }
+
+    @Test func `the shifts that a notice does not list are counted`() {
+        var settings = Self.settings()
+        let names = (1...8).map { "member\($0)" }
+        settings.receivers += names.map { Receiver(name: $0) }
+        settings.schedules[0].rotations[0].participants = names
+        var scene = EngineScene(settings)
+        scene.set(.override(by: "team", 300...(300 + 56 * Self.day)), at: 0)
+        #expect(scene.changes(to: "team").map { $0.hasSuffix(" 2 more shifts change hands.") } == [true])
+    }
+
+    @Test func `a change of two schedules is told for the one that has the setting`() {
+        var settings = Self.settings()
+        settings.schedules[0].notifiesChanges = false
+        var scene = EngineScene(settings)
+        scene.set(.override(by: "team", of: nil, for: "one", 60...900), at: 0)
+        #expect(
+            scene.changes(to: "team") == [
+                "0 team: Override created by me. team takes second from one: 08:05 to 08:15."
+            ])
     }
 
     @Test func `nobody is told without the setting, or if no request moves a shift`() {

@@ -132,6 +132,7 @@ struct ManualPageTests {
         try scene.page("1", at: 0)
         #expect(scene.isInhibited("ManualPage") == isInhibited)
         #expect(preview.pages.isEmpty == isInhibited)
+        #expect(preview.obstacles.isEmpty != isInhibited)
     }
 
     /// The page does not match the source, so it is not exempt as an alert on both sides of the rule.

@@ -223,6 +223,15 @@ import Testing
         #expect(scene.limit.limit == 5000)
     }
 
+    @Test func `a reload keeps the lower limit of a safe start although there is no normal limit`() {
+        var (scene, options) = (Self.stormy(11), Self.options())
+        (options.alertsWithinMemory, options.limits.overload.harmlessStateSize) = (12, 8)
+        scene.start(options, shortStarts: 3)
+        scene.turn([.alertLimit(0)])
+        for i in 0..<11 { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
+        #expect(scene.value.tableSizes.alerts == 3)
+    }
+
     @Test(.long, arguments: [true, false])
     func `a node does not take a storm from its peers, but the different alert`(isSafeStart: Bool) {
         var network = SharingNetwork()
