@@ -177,4 +177,14 @@ import Testing
             #expect(Self.names(scene).sorted() == Self.all && scene.value.brokenInvariants() == [])
         }
     }
+
+    @Test func `a group that is due later does not overtake those that wait`() {
+        var scene = Self.scene()
+        scene.advance(to: 0.5)
+        scene.post(["alertname": "B"], until: 1000)
+        scene.advance(to: 1)
+        Self.deliver(0..<1, in: &scene)
+        scene.advance(to: 3)
+        #expect(Self.names(scene) == Self.all + ["B"])
+    }
 }

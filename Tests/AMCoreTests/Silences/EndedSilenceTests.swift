@@ -179,4 +179,18 @@ struct EndedSilenceTests {
         scene.restart(after: 1_000)
         #expect(scene.pages(until: 1_200).contains { $0.contains("+A") } == (cover != .pattern))
     }
+
+    @Test func `a silence that is extended after the clock was set back mutes new alerts`() {
+        var scene = EngineScene(.onCall())
+        let id = scene.set(SilenceDraft("(A|B).*", 0...50), at: 0)
+        scene.set(SilenceDraft("X", 0...60), at: 0)
+        scene.advance(to: 100)
+        for host in ["1", "2"] { scene.post(["alertname": "A", "host": host], until: 900) }
+        scene.now.wall = scene.wall(40)
+        #expect(scene.set(SilenceDraft("(A|B).*", 0...900, id: id), at: 100) == id)
+        // The wall clock then shows 70, so the other silence has ended again.
+        scene.advance(to: 130)
+        scene.post(["alertname": "A", "host": "3"], until: 900)
+        #expect(scene.pages(until: 400) == [])
+    }
 }
