@@ -24,7 +24,8 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     /// Whether to report that somebody silenced alerts.
     var notifySilenced = false
     /// Whether an alert that was reported as firing is reported as resolved even if it is muted by then.
-    var notifyResolvedWhenMuted = false
+    /// Nil means the kind's default.
+    var notifyResolvedWhenMuted: Bool?
     /// Whether to report that a shift begins.
     var notifyHandover = false
     /// How long alerts must stay unacknowledged before this integration is notified. Zero means immediately.
@@ -61,7 +62,8 @@ extension SharedKeys: IntegrationSection {
                 Field("notify_missed", \SharedKeys.notifyMissed, .bool).own(),
                 Field("notify_acknowledged", \SharedKeys.notifyAcknowledged, .bool).own(),
                 Field("notify_silenced", \SharedKeys.notifySilenced, .bool).own(),
-                Field("notify_resolved_when_muted", \SharedKeys.notifyResolvedWhenMuted, .bool).own(),
+                Field("notify_resolved_when_muted", \SharedKeys.notifyResolvedWhenMuted, .optional(.bool))
+                    .own(),
                 Field("notify_handover", \SharedKeys.notifyHandover, .bool).own(),
                 Field("after", \SharedKeys.after, .duration).own(),
                 Field("pause", \SharedKeys.pause, .optional(.textDuration)).own(),
@@ -83,7 +85,7 @@ extension SharedKeys: IntegrationSection {
                 "notify_handover is not possible in \(Self.kind)_configs: the notice would open an incident "
                     + "that never ends", at: ConfigPath().key("notify_handover"))
         }
-        if notifyResolvedWhenMuted, !sendResolved {
+        if notifyResolvedWhenMuted == true, !sendResolved {
             throw ConfigError(
                 "notify_resolved_when_muted needs send_resolved: true",
                 at: ConfigPath().key("notify_resolved_when_muted"))
@@ -117,7 +119,8 @@ extension SharedKeys: ReceiverEntry {
             kind: Base.kind, index: index, sendResolved: sendResolved, notifyMissed: notifyMissed)
         reference.notifyAcknowledged = notifyAcknowledged
         reference.notifySilenced = notifySilenced
-        reference.notifyResolvedWhenMuted = notifyResolvedWhenMuted
+        // A service adds a new failure to an incident that is still open, and pages nobody for it.
+        reference.notifyResolvedWhenMuted = notifyResolvedWhenMuted ?? (Self.opensIncidents && sendResolved)
         reference.notifyHandover = notifyHandover
         reference.medium = medium
         reference.after = after

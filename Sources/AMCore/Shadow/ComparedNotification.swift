@@ -119,6 +119,12 @@ struct ComparedNotification: Sendable {
     /// incident.
     var endedSilently: Set<UInt64> { Set(previous?.stillOpen ?? []) }
 
+    /// Whether this side knows that an earlier incident of the alert has ended, with or without a resolved
+    /// notification.
+    func followsEnd(of hash: UInt64) -> Bool {
+        endedSilently.contains(hash) || previous?.resolved.contains(hash) == true
+    }
+
     /// The deadline for the other side to send a matching notification.
     var dueAt: Timestamp { time + (isRepetition ? timing.repeatWindow : timing.window) }
 

@@ -47,7 +47,8 @@ struct DifferenceExplainer {
             return (.notSent, "\(reason); they notified \(key.receiver), but not by \(name)")
         }
         let text = "\(reason); they had sent these alerts at \(time)"
-        return notification.endedSilently.contains(hash)
+        // Scene: `a resolution during a mute, and the page for the next incident, are no differences`
+        return notification.followsEnd(of: hash)
             ? (.newIncident, text + ", but one has ended and fires anew") : (.notSent, text)
     }
 

@@ -110,6 +110,26 @@ import Testing
         #expect(scene.differences == [] && scene.causes == [.newIncident])
     }
 
+    /// The peers do what Alertmanager does with PagerDuty. The sender may repeat the end after the silence.
+    @Test(arguments: [false, true])
+    func `a resolution during a mute, and the page for the next incident, are no differences`(repeats: Bool) {
+        var ours = ShadowScene.settings()
+        ours.receivers[0].integrations[0].notifyResolvedWhenMuted = true
+        var scene = ShadowScene(shadow: ours)
+        scene.fire("A")
+        scene.run(to: 25)
+        scene.cluster.silence("A", until: 55, at: 0)
+        scene.resolve("A", at: repeats ? ShadowScene.all : [shadow])
+        scene.run(to: 60)
+        if repeats { scene.resolve("A") }
+        scene.run(to: 85)
+        scene.fire("A")
+        scene.run(to: 120)
+        let own = scene.cluster.notifications.filter { $0.node == shadow }
+        #expect(own.map(\.notification.names) == ["+A", "-A", "+A"] && own[1].at < 55)
+        #expect(scene.differences == [] && scene.causes == (repeats ? [] : [.newIncident]))
+    }
+
     @Test func `a flush between two silences is no difference`() {
         var scene = ShadowScene()
         scene.cluster.silence("A", until: 31.5, at: 0)
