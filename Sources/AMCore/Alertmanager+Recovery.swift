@@ -111,17 +111,10 @@ extension Alertmanager {
             times.updatedAt = gap.begin
         }
         let fingerprint = row.body.fingerprint
-        // `isTimeout` normally means that the server chose `endsAt`. Such an alert gets no resolve grace. Set
-        // the flag in two more cases, so that these alerts get none either:
-        // - The alert was already reported as resolved. A new or longer grace must not revive it.
-        // - The alert came from an inbound webhook. Such alerts never get the grace, but older versions of
-        //   AMServer stored them without the flag.
+        // If the alert was already reported as resolved, a new or longer grace must not revive it.
         // Scene: `a start with a grace revives no alert that was reported as resolved`
-        if tables.gapTracker.hasResolveGrace(times),
-            row.groups.isEmpty && times.isResolved(at: gap.begin)
-                || tables.notificationLog.origin(of: fingerprint) != nil
-        {
-            times.isTimeout = true
+        if tables.gapTracker.hasResolveGrace(times), row.groups.isEmpty, times.isResolved(at: gap.begin) {
+            times.isFromRuleEvaluator = false
         }
         if let known = tables.alerts.find(fingerprint) {
             // The alert is stored twice, because a corrupt journal has lost the record that dropped one copy.
@@ -167,7 +160,7 @@ extension AlertTimes {
     fileprivate func upgraded(after gap: Gap) -> AlertTimes {
         var times = self
         times.hasFormat6Flag = false
-        if hasFormat6Flag, isTimeout, endsAt != updatedAt + gap.resolveTimeout {
+        if hasFormat6Flag, endsAt != updatedAt + gap.resolveTimeout {
             times.endsAt = min(endsAt, gap.end)
         }
         return times

@@ -8,9 +8,11 @@ package struct EngineOptions: Sendable {
     package var maintenanceInterval: GoDuration = .minutes(15)
     /// How often resolved alerts are deleted.
     package var alertGCInterval: GoDuration = .minutes(30)
-    /// How long an alert that expires, without being posted as resolved, waits for another update before it
-    /// counts as resolved (`--alerts.resolve-grace`).
-    package var resolveGrace = GoDuration.zero
+    /// How long a rule evaluator's alert that expires, without being posted as resolved, waits for another
+    /// update before it counts as resolved (`--alerts.resolve-grace`).
+    package var resolveGrace: GoDuration = Self.defaultResolveGrace
+    /// A restarted Prometheus posts an alert again after its rule's `for`, which is seldom over 15 minutes.
+    package static let defaultResolveGrace: GoDuration = .minutes(20)
     /// The maximum number of alerts with one `alertname`, or 0 for no limit.
     package var perAlertnameLimit = 0
     /// The initial limit on all alerts (`AlertLimit`), or 0 for no limit.

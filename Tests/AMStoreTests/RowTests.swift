@@ -28,6 +28,21 @@ import Testing
         }
     }
 
+    /// Version 0.15.0 takes the flags 64 and 1 together for an alert of format 6, and ignores 64 alone.
+    @Test(arguments: [false, true])
+    func `the mark of a rule evaluator is stored, but never with a timeout`(shortensTimeout: Bool) {
+        var times = AlertTimes(startsAt: .epoch, endsAt: .epoch + .minutes(4), updatedAt: .epoch)
+        (times.isFromRuleEvaluator, times.shortensTimeout) = (true, shortensTimeout)
+        var (row, writer, reader) = (RowWriter(), TimesRowCodec(), TimesRowCodec())
+        writer.write(times, to: &row)
+        let found = row.read { bytes in
+            var row = RowReader(bytes)
+            return reader.read(from: &row)
+        }
+        #expect(row.bytes[0] & 65 == (shortensTimeout ? 1 : 64))
+        #expect(found.isFromRuleEvaluator == !shortensTimeout && !found.hasFormat6Flag)
+    }
+
     @Test func `rare values are read as they were written`() throws {
         var times = AlertTimes(startsAt: .epoch, endsAt: .zero, updatedAt: .epoch, isTimeout: true)
         times.hasFormat6Flag = true

@@ -92,7 +92,7 @@ extension Alertmanager {
                     // not.
                     // Scene: `the resolved notification of a peer ends the grace, and the next post pages`
                     if tables.life(of: slot, at: now.wall) == .unconfirmed, times.updatedAt < reported {
-                        resolve(slot, backdatedTo: times.endsAt)
+                        endGrace(of: slot)
                     }
                     continue
                 }
@@ -119,9 +119,18 @@ extension Alertmanager {
         groupsResolvedByPeers.insert(key)
     }
 
+    /// Resolves an unconfirmed alert before its resolve grace is over.
+    mutating func endGrace(of slot: AlertSlot) {
+        let times = tables.alerts[slot].times
+        // Report the end first, because the backdated times look like a sender's resolution.
+        // Scene: `the history shows a grace that is cut short as an expiry`
+        events?.reportEnd(slot, times, tables, at: now.wall)
+        resolve(slot, backdatedTo: times.endsAt)
+    }
+
     /// Resolves an alert on this node only. The resolution is backdated to `lastContact`, when the node last
     /// knew that the alert was firing, so that any later update wins the merge.
-    mutating func resolve(_ slot: AlertSlot, backdatedTo lastContact: Timestamp) {
+    private mutating func resolve(_ slot: AlertSlot, backdatedTo lastContact: Timestamp) {
         var times = tables.alerts[slot].times
         (times.startsAt, times.endsAt, times.updatedAt) = (
             min(times.startsAt, lastContact), lastContact, lastContact

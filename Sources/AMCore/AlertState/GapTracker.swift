@@ -94,12 +94,11 @@ struct GapTracker: Sendable {
         times.updatedAt < latest.end ? gaps.first { times.updatedAt < $0.end } : nil
     }
 
-    /// Whether an alert gets the resolve grace when it expires. It does not if its sender has posted it as
-    /// resolved. Nor does it if the server chose its `endsAt`, because the operator has configured that
-    /// timeout, or if the sender has shortened such a timeout.
+    /// Whether an alert gets the resolve grace when it expires. Only those of a rule evaluator do, unless it
+    /// has posted the alert as resolved, or has shortened a timeout that the server chose.
     /// Scene: `a post that shortens a timeout earns no grace`
     func hasResolveGrace(_ times: AlertTimes) -> Bool {
-        resolveGrace > .zero && !times.isTimeout && !times.shortensTimeout && !times.isEndedBySender
+        resolveGrace > .zero && times.isFromRuleEvaluator && !times.shortensTimeout && !times.isEndedBySender
     }
 
     /// The last moment at which this node knew the state of an alert: the beginning of the gap if the alert

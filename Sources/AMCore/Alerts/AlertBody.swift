@@ -44,6 +44,23 @@ package struct AlertBody: Sendable, Hashable {
         }
     }
 
+    /// The labels as text, decoded at each call.
+    package var labelSet: LabelSet {
+        bytes.withUnsafeBytes { raw in
+            var cursor = BodyCursor(raw)
+            return LabelSet(&cursor) ?? LabelSet()
+        }
+    }
+
+    /// Calls `use` with the generator URL.
+    func withGeneratorURL<Value>(_ use: (UnsafeRawBufferPointer) -> Value) -> Value {
+        details.withUnsafeBytes { raw in
+            var cursor = BodyCursor(raw)
+            for _ in 0..<2 * (cursor.varint() ?? 0) { _ = cursor.text() }
+            return use(cursor.text() ?? UnsafeRawBufferPointer(start: nil, count: 0))
+        }
+    }
+
     package init(labels: LabelSet, annotations: LabelSet, generatorURL: String) {
         var out = ByteBuilder()
         out.append(list: labels)

@@ -2,8 +2,8 @@ package import AMText
 
 /// Merges the times of an alert that is received again.
 package enum AlertMerge {
-    /// An `endsAt` at most this far after its post may mean "now" by the sender's clock.
-    private static let clockTolerance = GoDuration.seconds(5)
+    /// A time at most this far from its post may mean "now" by the sender's clock.
+    static let clockTolerance = GoDuration.seconds(5)
 
     /// The times of an alert after it was received again, and whether its new details replace the old ones.
     ///

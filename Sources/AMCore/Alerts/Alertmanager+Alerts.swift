@@ -41,7 +41,14 @@ extension Alertmanager {
         if options.logLevel <= .debug { logArrival(of: posted, batch) }
         counters.dispatched += 1
         counters.inhibitorFed += 1
-        if let slot = tables.alerts.find(posted.fingerprint) {
+        var posted = posted
+        let known = tables.alerts.find(posted.fingerprint)
+        // Scene: `the alert of a missing heartbeat is not marked`
+        posted.times.isFromRuleEvaluator =
+            !batch.isOwn
+            && RuleEvaluator.isSender(
+                of: posted.times, over: known.map { tables.alerts[$0].times }, body: batch.body(of: posted))
+        if let slot = known {
             receiveAgain(posted, batch, slot)
             if options.events == .all { events?.alertGrouped(slot, tables) }
         } else {
@@ -59,11 +66,7 @@ extension Alertmanager {
 
     private mutating func isAdmitted(_ posted: PostedAlert, _ batch: AlertBatch) -> Bool {
         guard options.perAlertnameLimit > 0, !batch.isOwn else { return true }
-        let labels = batch.bytes[posted.bodyStart..<posted.bodyEnd].withUnsafeBytes { raw in
-            var cursor = BodyCursor(raw)
-            return LabelSet(&cursor) ?? LabelSet()
-        }
-        let name = labels["alertname"] ?? ""
+        let name = batch.body(of: posted).labelSet["alertname"] ?? ""
         if nameLimit.admits(posted.fingerprint, name: name, endsAt: posted.times.endsAt, now: now.wall) {
             return true
         }

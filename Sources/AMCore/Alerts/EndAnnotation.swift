@@ -1,3 +1,5 @@
+internal import AMText
+
 /// The annotations of an alert that was ended although its sender reported no recovery. They are annotations
 /// so that they reach the peers, the templates and the history.
 package enum EndAnnotation {
@@ -17,9 +19,12 @@ extension Tables {
         !times.isEndedBySender && (origin(of: slot) != nil || labels.texts.isManualPage(alerts[slot].labels))
     }
 
-    /// Returns a resolved alert as the history records it, with the annotation `timedOut` if that applies.
+    /// Returns a resolved alert as the history records it, with the annotation `timedOut` if it has expired.
     func endedAlert(_ slot: AlertSlot, _ times: AlertTimes) -> EventAlert {
-        guard hasTimedOut(slot, times) else { return eventAlert(slot, times) }
+        // An `endsAt` just after the last post is the recovery of a sender whose clock is ahead.
+        // Scene: `the history tells an expiry from a recovery, and notifications do not`
+        let hasExpired = times.endsAt > times.updatedAt + AlertMerge.clockTolerance
+        guard hasExpired || hasTimedOut(slot, times) else { return eventAlert(slot, times) }
         let (annotations, url) = alerts[slot].annotationsAndURL
         let body = AlertBody(
             labels: labels.texts.set(alerts[slot].labels),

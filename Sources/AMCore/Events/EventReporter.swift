@@ -118,7 +118,7 @@ struct EventReporter: Sendable {
     }
 
     /// Reports the resolution of an alert, once.
-    private mutating func reportEnd(
+    mutating func reportEnd(
         _ slot: AlertSlot, _ times: AlertTimes, _ tables: Tables, at now: Timestamp
     ) {
         if !isEndReported(slot, tables, at: now) { add(.alertEnded(tables.endedAlert(slot, times))) }

@@ -29,7 +29,7 @@ extension Alertmanager {
         for (event, var posted) in zip(post.events, batch.alerts) {
             makeRoomForAlert()
             // The server has set `endsAt` by its own clock, so that is corrected too. Unless the event is a
-            // recovery, it comes from the webhook's `lasts` setting, so `--alerts.resolve-grace` does not apply.
+            // recovery, it comes from the webhook's `lasts` setting, and so is a timeout.
             posted.times.isTimeout = true
             if let correction = sharing?.time.correction { posted.times.move(by: correction) }
             posted.times.isTimeout = !posted.times.isEndedBySender

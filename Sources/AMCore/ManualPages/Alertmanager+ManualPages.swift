@@ -31,8 +31,6 @@ extension Alertmanager {
             }
             let alert = PlainAlert(
                 labels: page.labels, annotations: page.annotations, generatorURL: page.link)
-            // The page ends by a timeout of the server, and not at a sender's `endsAt`. So it does not wait
-            // for `--alerts.resolve-grace` when it expires.
             var batch = AlertBatch(alerts: [alert], now: now.wall, resolveTimeout: ManualPage.lifetime)
             precondition(batch.errors.isEmpty, "a manual page is an invalid alert")
             batch.isOwn = true

@@ -37,8 +37,8 @@ extension Alertmanager {
             else { continue }
             found.append((times.endsAt, slot))
         }
-        for (endsAt, slot) in found.sorted(by: <).prefix(alertLimit.evictionBatchSize) {
-            resolve(slot, backdatedTo: endsAt)
+        for (_, slot) in found.sorted(by: <).prefix(alertLimit.evictionBatchSize) {
+            endGrace(of: slot)
             alertLimit.setLeaving(true, slot)
         }
         if found.count <= alertLimit.evictionBatchSize || alertLimit.isFull {

@@ -99,10 +99,7 @@ extension Alertmanager {
         guard alertLimit.admits(body, isFromPeer: true, at: now.steady) else { return false }
         let isStrict = options.dialect == .classic
         guard isStrict || options.perAlertnameLimit > 0 else { return true }
-        let labels = body.bytes.withUnsafeBytes { raw in
-            var cursor = BodyCursor(raw)
-            return LabelSet(&cursor) ?? LabelSet()
-        }
+        let labels = body.labelSet
         if isStrict, !labels.labels.allSatisfy({ options.dialect.isValidLabelName($0.name) }) { return false }
         let name = labels["alertname"] ?? ""
         return nameLimit.admits(body.fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
@@ -116,7 +113,9 @@ extension Alertmanager {
         if let details = change.details, let patch = tables.alerts.patch(slot, to: details) {
             setDetails(slot, details, patch)
             writeTimes(slot, old: old, joins: joins)
-        } else if joins || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
+        } else if joins || times.startsAt != old.startsAt || times.endsAt != old.endsAt
+            || times.isFromRuleEvaluator != old.isFromRuleEvaluator
+        {
             // If only `updatedAt` changed, as when a peer got the same update a moment later, nothing is
             // written.
             writeTimes(slot, old: old, joins: joins)

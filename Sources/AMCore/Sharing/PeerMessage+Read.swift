@@ -213,6 +213,7 @@ extension PeerMessage {
             case (10, .varint(let number)): register.times.isTimeout = number != 0
             case (11, .varint(let number)): register.followsResolution = number != 0
             case (12, .varint(let number)): register.times.shortensTimeout = number != 0
+            case (13, .varint(let number)): register.times.isFromRuleEvaluator = number != 0
             default: break
             }
         }

@@ -102,6 +102,7 @@ extension PeerMessage {
         out.bool(10, register.times.isTimeout)
         out.bool(11, register.followsResolution)
         out.bool(12, register.times.shortensTimeout)
+        out.bool(13, register.times.isFromRuleEvaluator)
     }
 
     /// Little-endian numbers of eight bytes each.

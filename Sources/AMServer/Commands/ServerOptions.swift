@@ -18,7 +18,8 @@ struct ServerOptions {
     var hidesOverrides = false
     var logsSilences = false
     var alertGCInterval = GoDuration.zero
-    var resolveGrace = GoDuration.zero
+    /// Nil if `--alerts.resolve-grace` was not given.
+    var resolveGrace: GoDuration?
     var perAlertnameLimit = 0
     /// Nil if the limit is derived from the memory limit.
     var totalAlertLimit: Int?
@@ -187,11 +188,10 @@ extension ServerOptions {
                 "alerts.per-alertname-limit", \.perAlertnameLimit, "0",
                 "The maximum number of alerts with the same alertname; 0: no limit."),
             .value(
-                "alerts.resolve-grace", \.resolveGrace, default: "0s",
+                "alerts.resolve-grace", \.resolveGrace,
                 help: """
-                    How long to wait before an expired alert is reported as resolved, if its sender did not \
-                    resolve it. This keeps a restart of Prometheus from resolving alerts. Use the longest "for" \
-                    of your paging rules plus 5m.
+                    How long an expired alert of a rule evaluator waits for its sender before it is resolved, so \
+                    that a restart of Prometheus resolves nothing. A shadow's default is 0s.
                     """ + FlagHelp.own
             ) { text in
                 guard let grace = try? GoDuration.parseFlag(text), grace >= .zero, grace <= .hours(7 * 24)
@@ -199,7 +199,7 @@ extension ServerOptions {
                     throw FlagError("\(Quote.quote(text)) is not a duration between 0s and 168h")
                 }
                 return grace
-            },
+            }.placeholder("20m"),
             .value(
                 "alerts.total-limit", \.totalAlertLimit, default: "auto",
                 help: """

@@ -23,7 +23,7 @@ struct LateState {
         case .silence(let silence): silences.append(silence)
         case .logEntry(let entry): mesh.entries.append(entry)
         case .alert(_, let row)
-        where !row.times.isResolved(at: now) && !(row.times.hasFormat6Flag && row.times.isTimeout)
+        where !row.times.isResolved(at: now) && !row.times.hasFormat6Flag
             && !known.contains(row.body.fingerprint):
             let start = intake.bytes.count
             intake.bytes += row.body.bytes

@@ -11,7 +11,9 @@ struct TimesRowCodec {
     private static let sameLength: UInt8 = 8
     private static let sameStart: UInt8 = 16
     private static let endless: UInt8 = 32
-    private static let unconfirmed: UInt8 = 64
+    /// With `timeout`, it is `hasFormat6Flag`. Alone it is `isFromRuleEvaluator`, which 0.15.0 ignores. Format 6
+    /// also set it alone, but only for an unconfirmed alert, which waits for its sender anyway.
+    private static let marked: UInt8 = 64
     private static let known: UInt8 = 127
 
     private var start = Timestamp.epoch
@@ -36,7 +38,7 @@ struct TimesRowCodec {
         // Older versions reject an unknown flag, so a shortened timeout is stored as a timeout. Neither gets
         // the resolve grace.
         var flags: UInt8 = times.isTimeout || times.shortensTimeout ? Self.timeout : 0
-        if times.hasFormat6Flag { flags |= Self.unconfirmed }
+        if flags == Self.timeout ? times.hasFormat6Flag : times.isFromRuleEvaluator { flags |= Self.marked }
         if times.startOffset != 0 || times.endOffset != 0 { flags |= Self.offsets }
         if times.updatedAt == update { flags |= Self.sameUpdate }
         if isEndless { flags |= Self.endless } else if length == self.length { flags |= Self.sameLength }
@@ -83,7 +85,9 @@ struct TimesRowCodec {
         var times = AlertTimes(
             startsAt: start, endsAt: flags & Self.endless != 0 ? .zero : end, updatedAt: update,
             isTimeout: flags & Self.timeout != 0)
-        times.hasFormat6Flag = flags & Self.unconfirmed != 0
+        let isMarked = flags & Self.marked != 0
+        times.hasFormat6Flag = isMarked && times.isTimeout
+        times.isFromRuleEvaluator = isMarked && !times.isTimeout
         if flags & Self.offsets != 0 {
             times.startOffset = Int16(truncatingIfNeeded: row.signed())
             times.endOffset = Int16(truncatingIfNeeded: row.signed())

@@ -112,7 +112,8 @@ import Testing
         var scene = EngineScene(.simple())
         scene.post(["alertname": "A"], until: 500)
         scene.advance(to: 250)
-        scene.disk.alerts[0]?.times.hasFormat6Flag = true
+        scene.disk.alerts[0]?.times.hasFormat6Flag = isMadeUp
+        scene.disk.alerts[0]?.times.isFromRuleEvaluator = !isMadeUp
         scene.disk.alerts[0]?.times.isTimeout = isMadeUp
         scene.restart(after: 10)
         #expect(scene.lifeOfFirst(at: 270) == (isMadeUp ? .unconfirmed : .firing))

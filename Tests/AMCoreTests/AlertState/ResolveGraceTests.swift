@@ -3,7 +3,7 @@ import AMTesting
 import AMText
 import Testing
 
-/// What `--alerts.resolve-grace` does with an alert that expires without being posted as resolved.
+/// What `--alerts.resolve-grace` does with an alert of Prometheus that expires without being posted as resolved.
 struct ResolveGraceTests {
     private static func options(grace: Int64 = 1_200) -> EngineOptions {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
@@ -15,7 +15,7 @@ struct ResolveGraceTests {
     private static func paged(_ settings: Settings = .onCall(repeatAfter: 500), grace: Int64 = 1_200)
         -> EngineScene
     {
-        var scene = EngineScene(settings, options: options(grace: grace))
+        var scene = EngineScene.behindPrometheus(settings, options: options(grace: grace))
         scene.post(["alertname": "A"], until: 240)
         scene.advance(to: 20)
         return scene
@@ -49,7 +49,7 @@ struct ResolveGraceTests {
     }
 
     @Test func `an alert under resolve_timeout has no grace`() {
-        var scene = EngineScene(.onCall(), options: Self.options())
+        var scene = EngineScene.behindPrometheus(.onCall(), options: Self.options())
         scene.post(["alertname": "A"])
         #expect(scene.pages(until: 3_000) == ["310 team -A all alerts resolved"])
     }
@@ -57,7 +57,7 @@ struct ResolveGraceTests {
     /// The sender's clock is half a second ahead, and it may repeat its resolution.
     @Test(arguments: [[50.0], [50, 50.1], [50, 80]])
     func `a post that shortens a timeout earns no grace`(posts: [Double]) {
-        var scene = EngineScene(.onCall(), options: Self.options())
+        var scene = EngineScene.behindPrometheus(.onCall(), options: Self.options())
         scene.post(["alertname": "A"])
         for second in posts {
             scene.advance(to: second)
@@ -72,19 +72,15 @@ struct ResolveGraceTests {
     func `a shortened timeout merges like any endsAt, and an extension earns the grace`(
         end: Double, life: Life
     ) {
-        var scene = EngineScene(.onCall(), options: Self.options())
+        var scene = EngineScene.behindPrometheus(.onCall(), options: Self.options())
         for end in [nil, 100, end] { scene.post(["alertname": "A"], until: end) }
         #expect([99, 121].map { scene.lifeOfFirst(at: $0) } == [.firing, life])
     }
 
-    @Test(arguments: [false, true]) func `an inbound alert has no grace`(isOfOlderVersion: Bool) {
-        var scene = EngineScene(.onCall(), options: Self.options())
+    @Test func `an inbound alert has no grace`() {
+        var scene = EngineScene.behindPrometheus(.onCall(), options: Self.options())
         let batch = AlertBatch(InboundPost("A", "critical", at: scene.now.wall), now: scene.now.wall)
         scene.turn([.alerts(batch, scene.request())])
-        if isOfOlderVersion {
-            scene.disk.alerts[0]?.times.isTimeout = false
-            scene.restart(Self.options(grace: 9_000))
-        }
         #expect(scene.lifeOfFirst(at: 3_700) == .resolved)
     }
 
@@ -166,7 +162,7 @@ struct ResolveGraceTests {
     }
 
     @Test func `a resolved notification from before the last post ends no grace`() {
-        var scene = EngineScene(.onCall(), options: Self.options())
+        var scene = EngineScene.behindPrometheus(.onCall(), options: Self.options())
         scene.fire("B", at: 0)
         scene.advance(to: 120)
         scene.post(["alertname": "A"], until: 125)
@@ -176,7 +172,7 @@ struct ResolveGraceTests {
     }
 
     @Test func `a gap during the grace owes no page for an alert that was muted when it expired`() {
-        var scene = EngineScene(.onCall(), options: Self.options())
+        var scene = EngineScene.behindPrometheus(.onCall(), options: Self.options())
         scene.set(SilenceDraft("A", 0...70), at: 0)
         scene.post(["alertname": "A"], until: 50)
         scene.advance(to: 200)
@@ -201,6 +197,7 @@ struct ResolveGraceTests {
             options.cluster?.sharesAlerts = sharesAlerts
             if graced.contains(node) { options.resolveGrace = .seconds(600) }
         }
+        scene.generatorURL = .prometheusURL
         for second in [20.0, 330] {
             scene.run(to: second)
             scene.post(["alertname": "A"], until: second == 20 ? 100 : 9_000, to: [0, 1, 2])
@@ -258,7 +255,7 @@ struct ResolveGraceTests {
     @Test func `unconfirmed alerts give way first at the limit on alerts, and are reported`() {
         var options = Self.options()
         options.totalAlertLimit = 40
-        var scene = EngineScene(.onCall(), options: options)
+        var scene = EngineScene.behindPrometheus(.onCall(), options: options)
         for i in 0..<40 { scene.post(["alertname": "A", "old": "\(i)"], until: 240) }
         scene.advance(to: 300)
         for i in 0..<40 { scene.post(["alertname": "A", "new": "\(i)"], until: 9_000) }
@@ -274,6 +271,7 @@ struct ResolveGraceTests {
             options.cluster?.sharesAlerts = true
             options.resolveGrace = .seconds(600)
         }
+        scene.generatorURL = .prometheusURL
         for (second, name, end) in [(15.0, "A", 18.0), (20, "B", 9_000)] {
             scene.run(to: second)
             scene.post(["alertname": name], until: end, to: [1])
@@ -286,7 +284,7 @@ struct ResolveGraceTests {
     @Test func `the limit on alerts ends only graces, the oldest first, and no more than it needs`() {
         var options = Self.options()
         options.totalAlertLimit = 20
-        var scene = EngineScene(.onCall(), options: options)
+        var scene = EngineScene.behindPrometheus(.onCall(), options: options)
         for i in 0..<20 {
             scene.post(["alertname": "A", "i": "\(i)"], until: i < 10 ? nil : 420 - Double(i))
         }
@@ -302,7 +300,7 @@ struct ResolveGraceTests {
     @Test func `storms that end each other's graces leave the limit on alerts as it was`() {
         var options = Self.options()
         options.totalAlertLimit = 10
-        var scene = EngineScene(.simple(), options: options)
+        var scene = EngineScene.behindPrometheus(.simple(), options: options)
         for i in 0..<10 { scene.post(["alertname": "A", "i": "0 \(i)"], until: 5) }
         scene.advance(to: 10)
         // The first post ends the grace of the second alert, which returns at once and is then resolved.
@@ -328,5 +326,14 @@ struct ResolveGraceTests {
         settings.heartbeats = [heartbeat]
         var scene = Self.paged(settings)
         #expect(scene.pages(until: 340, after: 240) == ["301 team +HeartbeatMissing first notification"])
+    }
+}
+
+extension EngineScene {
+    /// A scene whose alerts are marked as those of a rule evaluator.
+    static func behindPrometheus(_ settings: Settings, options: EngineOptions) -> EngineScene {
+        var scene = EngineScene(settings, options: options)
+        scene.generatorURL = .prometheusURL
+        return scene
     }
 }

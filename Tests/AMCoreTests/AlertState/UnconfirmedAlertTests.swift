@@ -253,6 +253,7 @@ import Testing
         notifiedAt: Double, grace: Int, start: Double
     ) {
         var scene = Self.paged("A")
+        scene.disk.alerts[0]?.times.isFromRuleEvaluator = true
         scene.restart(after: 1000)
         var options = scene.value.options
         options.resolveGrace = .seconds(Int64(grace))

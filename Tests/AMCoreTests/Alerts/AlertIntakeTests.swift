@@ -167,6 +167,7 @@ struct AlertIntakeTests {
     @Test(arguments: [false, true])
     func `an alert that gave way at the limit counts again only when it fires again`(firesAgain: Bool) {
         var scene = Self.scene(.onCall()) { ($0.totalAlertLimit, $0.resolveGrace) = (11, .seconds(900)) }
+        scene.generatorURL = .prometheusURL
         for host in 0..<11 { scene.post(["alertname": "A", "host": "\(host)"], until: host < 2 ? 15 : 900) }
         scene.advance(to: 20)
         // Both expired alerts give way, so there is room for one more after this.
@@ -215,7 +216,7 @@ struct AlertIntakeTests {
         #expect(scene.stored.map(\.times.endsAt) == [scene.wall(20)])
     }
 
-    @Test func `an ordinary alert that expires is not marked as timed out`() {
+    @Test func `an ordinary alert that expires is not notified as timed out`() {
         var scene = EngineScene(.simple())
         scene.post(["alertname": "A"], until: 3)
         scene.advance(to: 10)

@@ -63,6 +63,8 @@ struct ClusterScene {
     var settings: Settings
     /// The result of sending a node's notification, or nil if the attempt hangs.
     var respond: (Int, Notification, Double) -> DeliveryOutcome.Result? = { _, _, _ in .delivered(keep: nil) }
+    /// The `generatorURL` of the alerts that are posted.
+    var generatorURL = ""
     /// What a shadow finds when it renders a notification.
     var templateFailure: String?
     /// How long an attempt takes, in seconds.
@@ -216,7 +218,7 @@ struct ClusterScene {
             let times = AlertTimes(
                 startsAt: wall(from ?? seconds), endsAt: end ?? wall(seconds) + settings.resolveTimeout,
                 updatedAt: wall(seconds), isTimeout: end == nil)
-            let body = AlertBody(labels: labels, annotations: [:], generatorURL: "")
+            let body = AlertBody(labels: labels, annotations: [:], generatorURL: generatorURL)
             let posted = PostedAlert(
                 fingerprint: body.fingerprint, times: times, bodyStart: 0, bodyEnd: body.bytes.count,
                 detailsOffset: body.detailsOffset)

@@ -30,6 +30,7 @@ import Testing
         var scene = Self.node(.onCall(repeatAfter: 100, steps: steps)) {
             ($0.resolveGrace, $0.limits.maxUnconfirmedTime) = (isInGrace ? .hours(1) : .zero, .minutes(1))
         }
+        scene.generatorURL = .prometheusURL
         scene.post(["alertname": "A"], until: isInGrace ? 50 : 9_000)
         if !isInGrace { scene.acknowledge("A", 20...9_000) }
         #expect(scene.sentExpiries(at: 220) == [scene.wall(220 + 900)])

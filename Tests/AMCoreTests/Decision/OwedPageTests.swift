@@ -21,6 +21,7 @@ struct OwedPageTests {
         hasGrace: Bool, postedAt: Double, end: Double, isOwed: Bool
     ) {
         var scene = EngineScene(.onCall())
+        scene.generatorURL = .prometheusURL
         scene.post(["alertname": "A"], until: end)
         Self.restart(&scene, hasGrace: hasGrace)
         // The node stores the peer's copy when it is back.
@@ -41,6 +42,7 @@ struct OwedPageTests {
     @Test(arguments: [(false, 0), (true, 3)] as [(Bool, Double)])
     func `a silence that began and ended during the stop leaves the page owed`(hasGrace: Bool, stop: Double) {
         var scene = EngineScene(.onCall())
+        scene.generatorURL = .prometheusURL
         scene.post(["alertname": "A"], until: 240)
         scene.set(SilenceDraft("A", 200...250), at: stop)
         scene.turn([.stop])

@@ -70,13 +70,14 @@ struct InboundSceneTests {
         #expect(scene.firing == severities.suffix(1).compactMap(\.self))
     }
 
-    @Test func `only an inbound alert that runs out is shown as timed out`() {
+    @Test func `only an inbound alert that runs out is notified as timed out`() {
         var scene = Self.scene()
         scene.post(["alertname": "B"], until: 60)
         scene.report("A", "critical")
         scene.advance(to: 3_700)
         let ends: [LabelSet] = [[:], ["amserver_ended": "timed out", "summary": "critical"]]
-        #expect(scene.notifiedEnds == ends && scene.recordedEnds == ends)
+        #expect(
+            scene.notifiedEnds == ends && scene.recordedEnds == [["amserver_ended": "timed out"], ends[1]])
     }
 
     @Test(arguments: [true, false], [0.1, 30])
@@ -228,7 +229,7 @@ extension EngineScene {
         notifications.flatMap(\.notification.alerts).filter(\.isResolved).map(\.annotations)
     }
 
-    fileprivate var recordedEnds: [LabelSet] {
+    var recordedEnds: [LabelSet] {
         events.compactMap { event in
             guard case .alertEnded(let alert) = event else { return nil }
             return alert.body.details.withUnsafeBytes { raw in

@@ -34,7 +34,7 @@ struct ShadowScene {
                 name: NodeName("~c"), advertised: ClusterScene.endpoint(Self.shadow))
             options.cluster?.peerTimeout = .seconds(2)
             options.cluster?.sharesAlerts = true
-            options.events = .changes
+            (options.events, options.resolveGrace) = (.changes, .zero)
             options.shadow = ShadowOptions(warmUp: .seconds(warmUp))
         }
     }

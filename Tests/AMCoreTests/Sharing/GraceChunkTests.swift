@@ -11,6 +11,7 @@ import Testing
             options.resolveGrace = .seconds(400)
             options.limits.sharing.messageBytes = 1
         }
+        scene.generatorURL = .prometheusURL
         scene.run(to: 2)
         for number in 0..<15 { scene.post(["alertname": "A", "i": "\(number)"], until: 4, to: [0]) }
         scene.run(to: 5)

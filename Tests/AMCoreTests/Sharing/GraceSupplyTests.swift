@@ -15,6 +15,7 @@ import Testing
             options.cluster?.gossip.probeInterval = .seconds(3_600)
             (options.resolveGrace, options.limits.sharing.messageBytes) = (.seconds(graces[node]), 1)
         }
+        scene.generatorURL = .prometheusURL
         scene.run(to: 0.1)
         return scene
     }

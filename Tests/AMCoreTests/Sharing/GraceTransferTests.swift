@@ -13,6 +13,7 @@ struct GraceTransferTests {
             options.resolveGrace = .seconds(400)
             options.limits.sharing.messageBytes = 1
         }
+        scene.generatorURL = .prometheusURL
         scene.send("A", at: 20, until: 100)
         return scene
     }

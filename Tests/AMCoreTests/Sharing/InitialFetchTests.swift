@@ -146,7 +146,10 @@ import Testing
         var network = SharingNetwork.beforeFirstComparison(["alpha"], knowsOffers: false) {
             $0.resolveGrace = .seconds(400)
         }
-        network.post("A", to: 0, from: 2, until: 3)
+        let alert = PlainAlert(
+            labels: ["alertname": "A"], startsAt: network.wall(2), endsAt: network.wall(3),
+            generatorURL: .prometheusURL)
+        network.post(AlertBatch(alerts: [alert], now: network.wall(2)), to: 0)
         network.run(to: 4)
         network.addNewNode { $0.resolveGrace = .seconds(400) }
         #expect(network.awaitReady(until: 7) == 1)

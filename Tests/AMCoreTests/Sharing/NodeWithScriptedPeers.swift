@@ -86,6 +86,7 @@ struct NodeWithScriptedPeers {
     }
 
     var engine: Alertmanager { node.value }
+    var storedTimes: [AlertTimes] { node.disk.alerts.values.map(\.times) }
     var now: Now { Now(wall: Self.wall(seconds), steady: ClusterScene.epoch.steady + Self.span(seconds)) }
 
     // MARK: Inputs

@@ -94,6 +94,7 @@ import Testing
     @Test func `equal bodies and a shortened timeout arrive unchanged`() {
         let message = Self.message {
             $0.records[0].registers[0].times.shortensTimeout = true
+            $0.records[0].registers[0].times.isFromRuleEvaluator = true
             $0.records.append($0.records[0])
         }
         #expect(Self.received(message) == message)

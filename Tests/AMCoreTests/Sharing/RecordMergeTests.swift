@@ -242,9 +242,9 @@ import Testing
 
     @Test func `at the limit on all alerts, a peer's alert ends a resolve grace for good`() throws {
         var node = Node(change: { ($0.totalAlertLimit, $0.resolveGrace) = (1, .seconds(400)) })
-        let (expiring, other): (Version, LabelSet) = (
-            Version("a", at: 1, 0...11), ["alertname": "A", "i": "2"]
-        )
+        var expiring = Version("a", at: 1, 0...11)
+        expiring.times.isFromRuleEvaluator = true
+        let other: LabelSet = ["alertname": "A", "i": "2"]
         node.receive(expiring)
         node.run(to: 12)
         node.receive(Version("a", at: 12, 12...900), labels: other)

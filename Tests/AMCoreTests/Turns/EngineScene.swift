@@ -18,6 +18,8 @@ struct EngineScene {
     var cancelled: [DeliveryID] = []
     /// The result of sending a notification, or nil if the attempt hangs.
     var respond: (Notification) -> DeliveryOutcome.Result? = { _ in .delivered(keep: nil) }
+    /// The `generatorURL` of the alerts that are posted.
+    var generatorURL = ""
     private var check = EngineCheck()
     private var nextRequest: UInt64 = 1
     private var wakeAt: SteadyTime?
@@ -52,7 +54,7 @@ struct EngineScene {
         let times = AlertTimes(
             startsAt: from.map(wall) ?? now.wall, endsAt: end ?? now.wall + value.settings.resolveTimeout,
             updatedAt: now.wall, isTimeout: end == nil)
-        let body = AlertBody(labels: labels, annotations: annotations, generatorURL: "")
+        let body = AlertBody(labels: labels, annotations: annotations, generatorURL: generatorURL)
         let posted = PostedAlert(
             fingerprint: body.fingerprint, times: times, bodyStart: 0, bodyEnd: body.bytes.count,
             detailsOffset: body.detailsOffset)

@@ -189,7 +189,7 @@ import Testing
     @Test func `a firing alert keeps its resolve grace although damage has left it in no group`() {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
         options.resolveGrace = .hours(1)
-        var scene = EngineScene(.simple(interval: 500), options: options)
+        var scene = EngineScene.behindPrometheus(.simple(interval: 500), options: options)
         scene.post(["alertname": "A"], until: 30)
         scene.advance(to: 5)
         scene.disk.alerts[0]?.groups = []
@@ -220,7 +220,7 @@ import Testing
     @Test func `after a safe start, a group waits for the resolve grace of the alerts that were dropped`() {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
         (options.resolveGrace, options.limits.overload.harmlessStateSize) = (.seconds(400), 1)
-        var scene = EngineScene(.simple(interval: 60, groupBy: .names([])), options: options)
+        var scene = EngineScene.behindPrometheus(.simple(interval: 60, groupBy: .names([])), options: options)
         for name in ["A", "B"] { scene.fire(name, at: 0) }
         scene.advance(to: 5)
         scene.value = scene.disk.engine(options, scene.value.settings, at: scene.now, shortStarts: 3)

@@ -2,10 +2,21 @@ internal import AMCore
 internal import AMText
 
 /// Alerts expire without a resolution around a rollout, and the nodes have `--alerts.resolve-grace`. Each is
-/// in a group with an alert that fires and resolves during that grace. All times are in seconds of the run.
+/// in a group with an alert that fires and resolves during that grace. Some are from jobs, which get no grace.
+/// All times are in seconds of the run.
 final class GraceFeature: Feature {
+    private enum Sender: CaseIterable {
+        /// Its link marks the alert at the first post.
+        case prometheus
+        /// Its second post marks the alert.
+        case loki
+        /// It gives the start of its latest run, half a minute before the post.
+        case job
+    }
+
     private struct Incident {
         var job: String
+        var sender: Sender
         var expiry: Double
         /// When the sender posts the alert again: during the grace, or for a new incident after it.
         var repostedAt: Double
@@ -13,6 +24,7 @@ final class GraceFeature: Feature {
         var resolvedBy: Double?
         var acknowledgedAt: Double?
 
+        var grace: Double { sender == .job ? 0 : GraceFeature.grace }
         var labels: LabelSet { ["alertname": "Expiring", "job": job] }
         /// When the sender posts the alert as resolved.
         var end: Double { repostedAt + 300 }
@@ -34,13 +46,16 @@ final class GraceFeature: Feature {
         let interval = route.groupInterval.inSeconds
         let replacements = plan.troubles.filter(\.isEmpty).map(\.span.lowerBound)
         for i in 0..<6 {
-            let expiry = max(100, random.pick(replacements) + random.draw(-Self.grace - interval..<100))
-            var incident = Incident(job: "\(i)", expiry: expiry, repostedAt: expiry + random.draw(5..<300))
-            if random.chance(0.6) {
-                // A node that restarts with its disk waits longer. An empty one must not.
-                let graceEnd = plan.troubles.filter { $0.endsProcess && !$0.isEmpty }
-                    .filter { $0.span.overlaps(expiry - Prometheus.alertLife..<expiry + Self.grace) }
-                    .map(plan.unconfirmedUntil).reduce(expiry + Self.grace, max)
+            let sender = Sender.allCases[i % Sender.allCases.count]
+            let drawn = random.pick(replacements) + random.draw(-Self.grace - interval..<100)
+            let expiry = max(sender == .loki ? Self.start + 2 * Prometheus.alertLife : 100, drawn)
+            var incident = Incident(
+                job: "\(i)", sender: sender, expiry: expiry, repostedAt: expiry + random.draw(5..<300))
+            if random.chance(0.6) || sender == .job {
+                // A node that restarts with its disk waits longer. An empty one must not renew a grace.
+                let graceEnd = plan.troubles.filter { $0.endsProcess && (!$0.isEmpty || sender == .job) }
+                    .filter { $0.span.overlaps(expiry - Prometheus.alertLife..<expiry + incident.grace) }
+                    .map(plan.unconfirmedUntil).reduce(expiry + incident.grace, max)
                 let latest = plan.deadline(graceEnd + interval + plan.positionWait)
                 (incident.resolvedBy, incident.repostedAt) = (latest, latest + 1)
             }
@@ -88,7 +103,10 @@ final class GraceFeature: Feature {
 
     private func post(_ incident: Incident, at: Double, _ span: ClosedRange<Double>, in site: Site) {
         site.schedule(at: at) {
-            let posted = Posted(incident.labels, from: span.lowerBound, until: span.upperBound)
+            let start = incident.sender == .job ? min(at, span.upperBound) - 30 : span.lowerBound
+            let posted = Posted(
+                incident.labels, from: start, until: span.upperBound,
+                generatorURL: incident.sender == .prometheus ? "/graph?g0.expr=up" : "")
             for machine in site.world.clusterNodes { site.world.post([posted], to: machine, after: 0.01) }
         }
     }
@@ -114,7 +132,7 @@ final class GraceFeature: Feature {
             }
         }
         var faults: [String] = []
-        let firesUntil = incident.resolvedBy == nil ? incident.end : incident.expiry + Self.grace
+        let firesUntil = incident.resolvedBy == nil ? incident.end : incident.expiry + incident.grace
         if some(in: 0..<firesUntil, where: { $0?.isResolved != false }) {
             faults.append("resolved or omitted before \(firesUntil.shown)")
         }

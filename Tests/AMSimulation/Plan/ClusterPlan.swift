@@ -44,7 +44,7 @@ package struct ClusterPlan: Sendable, Equatable {
     package var pushPullInterval = 60.0
     /// How long expired silences are kept.
     package var retention = GoDuration.hours(24)
-    package var resolveGrace = GoDuration.zero
+    package var resolveGrace = EngineOptions.defaultResolveGrace
 
     package init() {}
 

@@ -9,8 +9,8 @@ package struct Posted: Sendable {
     package var endsAt: Timestamp
 
     /// Creates an alert as its sender reports it. The times are in seconds of the run.
-    package init(_ labels: LabelSet, from start: Double, until end: Double) {
-        body = AlertBody(labels: labels, annotations: [:], generatorURL: "")
+    package init(_ labels: LabelSet, from start: Double, until end: Double, generatorURL: String = "") {
+        body = AlertBody(labels: labels, annotations: [:], generatorURL: generatorURL)
         startsAt = World.moment(start)
         endsAt = World.moment(end)
     }
