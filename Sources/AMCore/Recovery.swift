@@ -7,9 +7,10 @@ package struct Recovery: Sendable {
     /// Buffered until all have been read, because they must be restored in the order of `updatedAt`.
     private var silences: [Silence] = []
     private var safeStart: SafeStart?
-    /// The alerts of inbound webhooks that are restored even if `safeStart` drops all other alerts to break a
+    /// The alerts of inbound webhooks that are restored even if `safeStart` drops other alerts to break a
     /// crash loop.
     private var keptInboundAlerts: [Change] = []
+    private var unrepeatedAlerts: UnrepeatedAlerts
     /// Whether alerts were left out or moved to other slots, so that the journal must be rewritten.
     private var needsWholeState = false
 
@@ -22,6 +23,7 @@ package struct Recovery: Sendable {
         options: EngineOptions, settings: Settings, randomSource: SeededRandom, now: Now, shortStarts: Int = 0
     ) {
         safeStart = SafeStart(after: shortStarts, options)
+        unrepeatedAlerts = UnrepeatedAlerts(options.limits.overload)
         engine = Alertmanager(blank: options, settings: settings, randomSource: randomSource, now: now)
         routePositions = engine.routes.positions
     }
@@ -32,8 +34,13 @@ package struct Recovery: Sendable {
     package mutating func restore(_ change: Change) {
         if !change.isSilence { restoreSilences() }
         if safeStart?.holdsBack(change) == true {
-            if case .alert(_, let row) = change, engine.admitToInboundReserve(row.body, row.times) {
+            guard case .alert(let slot, let row) = change else { return }
+            if engine.admitToInboundReserve(row.body, row.times) {
                 keptInboundAlerts.append(change)
+            } else if !row.times.isFromRuleEvaluator,
+                engine.tables.gapTracker.life(of: row.times, at: engine.now.wall) != .resolved
+            {
+                unrepeatedAlerts.add(row, slot: slot)
             }
             return
         }
@@ -78,10 +85,10 @@ package struct Recovery: Sendable {
             return
         }
         engine.alertLimit.beginSafeStart(limit: safe.limit, at: engine.now.steady)
-        engine.log(safe.line)
         needsWholeState = true
         engine.tables.gapTracker = GapTracker(at: engine.now.wall, engine.settings, engine.options)
-        for row in keptInboundAlerts { restore(row) }
+        for row in unrepeatedAlerts.changes + keptInboundAlerts { restore(row) }
+        engine.log(safe.line(keeping: engine.tables.alerts.count))
     }
 
     private mutating func restoreSilences() {

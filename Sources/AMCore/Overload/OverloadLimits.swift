@@ -21,6 +21,10 @@ package struct OverloadLimits: Sendable {
     /// A safe start keeps the stored state if it has at most this many alerts and this many groups, because
     /// so few cannot have caused the crashes.
     package var harmlessStateSize = 10_000
+    /// How many alerts that nobody will post again a safe start keeps (`UnrepeatedAlerts`), and how many of
+    /// them may have the same name.
+    package var unrepeatedAlerts = 2_000
+    package var unrepeatedAlertsPerName = 100
     /// A safe start may lower the limit on all alerts. This is how long it stays lowered.
     package var safeTime: GoDuration = .minutes(30)
 

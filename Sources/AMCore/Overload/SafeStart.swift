@@ -41,15 +41,16 @@ struct SafeStart: Sendable {
             ? max(weight, limits.harmlessStateSize, 4) / 4 : nil
     }
 
-    var line: LogLine {
+    /// - Parameter kept: How many alerts were restored all the same.
+    func line(keeping kept: Int) -> LogLine {
         var fields = [
-            LogField("starts", .int(shortStarts)), LogField("dropped_alerts", .int(alerts)),
-            LogField("dropped_groups", .int(groups)),
+            LogField("starts", .int(shortStarts)), LogField("dropped_alerts", .int(alerts - kept)),
+            LogField("kept_alerts", .int(kept)), LogField("dropped_groups", .int(groups)),
         ]
         if let limit {
             fields += [LogField("limit", .int(limit)), LogField("limit_for", .duration(limits.safeTime))]
         }
-        let message = "Safe start after repeated crashes; keeping only the silences and the notification log"
+        let message = "Safe start after repeated crashes; dropping most of the stored alerts"
         return LogLine(.error, message, component: "journal", fields)
     }
 }

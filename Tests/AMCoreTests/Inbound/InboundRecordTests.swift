@@ -140,7 +140,7 @@ struct InboundRecordTests {
         scene.recover(["alertname": "A", "host": "1"], at: 5)
         for limit in [0, 1] {
             var (options, started) = (scene.value.options, scene)
-            options.totalAlertLimit = limit
+            (options.totalAlertLimit, options.limits.overload.unrepeatedAlerts) = (limit, 0)
             started.value = scene.disk.engine(options, scene.value.settings, at: scene.now, shortStarts: 3)
             #expect(started.firing.count == 2)
         }

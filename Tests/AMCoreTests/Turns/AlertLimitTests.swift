@@ -132,6 +132,7 @@ import Testing
     /// A storm, one different alert and a silence, all notified.
     private static func stormy(_ count: Int = 400) -> EngineScene {
         var scene = scene()
+        scene.generatorURL = .prometheusURL
         for i in 0..<count { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
         scene.post(["alertname": "DatabaseDown"], until: 9000)
         let draft = SilenceDraft(
@@ -191,7 +192,7 @@ import Testing
         var options = Self.options(limit: 40)
         (options.alertsWithinMemory, options.limits.overload.harmlessStateSize) = (40, 8)
         options.limits.overload.safeTime = .seconds(30)
-        var scene = EngineScene(.simple(interval: 60), options: options)
+        var scene = EngineScene.behindPrometheus(.simple(interval: 60), options: options)
         func storm(_ count: Int, at second: Double) -> Int {
             scene.advance(to: second)
             for i in 0..<count { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
@@ -244,7 +245,12 @@ import Testing
                 options.totalAlertLimit = isSafeStart ? 0 : 100
             })
         network.run(to: 20)
-        for i in 0..<400 { network.post(["alertname": "Storm", "i": "\(i)"], to: 0) }
+        let storm = (0..<400).map {
+            PlainAlert(
+                labels: ["alertname": "Storm", "i": "\($0)"], startsAt: network.wall(20),
+                endsAt: network.wall(900), generatorURL: .prometheusURL)
+        }
+        for alert in storm { network.post(AlertBatch(alerts: [alert], now: network.wall(20)), to: 0) }
         network.post("DatabaseDown", to: 0, until: 900)
         network.run(to: 30)
         if isSafeStart {
