@@ -48,14 +48,15 @@ class Incident(Machine):
     def serve(self) -> None:
         flags = ("--cluster.listen-address=", f"--web.listen-address=127.0.0.1:{self.port}")
         # With the grace, it does not matter whether an alert expires before or after a shutdown.
-        self.start("server", self.port, self.amserver, *flags, "--alerts.resolve-grace=10m")
+        self.start("server", self.port, self.amserver, *flags)
 
     def post(self, *names: str, lasting: float = 3600) -> None:
         # The API has milliseconds, and no two steps may share one.
         now = time.time() + 0.002
         eventually("the clock advances", lambda: time.time() > now, interval=0.002)
         times = {"startsAt": stamp(now), "endsAt": stamp(now + lasting)}
-        alerts = [{"labels": {"alertname": name}} | times for name in names]
+        link = "http://prometheus.example.org/graph?g0.expr=up"
+        alerts = [{"labels": {"alertname": name}, "generatorURL": link} | times for name in names]
         self.client().post(self.url + "/api/v2/alerts", json=alerts).raise_for_status()
 
     def flap(self) -> None:

@@ -7,8 +7,8 @@
 
 The test serves the metric that the rules watch, so it knows when each incident was firing, and scores each
 program against that. The control is a second Alertmanager whose operator acts up to 150 seconds later, which
-gives its flushes another phase. The column "grace" is AMServer with --alerts.resolve-grace. Prometheus loses
-its volume once a day: in the joint restart if the seed is even, and in its lone restart otherwise.
+gives its flushes another phase. The column "no-grace" is AMServer with --alerts.resolve-grace=0s. Prometheus
+loses its volume once a day: in the joint restart if the seed is even, and in its lone restart otherwise.
 
 It fails if an AMServer exceeds both Alertmanagers in a figure by more than chance and the figure's accepted
 price (`PRICES`), or misses a stricter target (`worse_figures`). --verbose lists each fault.
@@ -70,5 +70,5 @@ def test_days_of_incidents_score_no_worse_than_with_alertmanager(days, pytestcon
         assert 3 * table[name]["never told"] < table[name]["(pages owed)"], (
             "an Alertmanager missed a third of the incidents; the machine may be too busy"
         )
-    worse = {name: worse_figures(table, name) for name in ("ours", "grace")}
+    worse = {name: worse_figures(table, name) for name in ("ours", "no-grace")}
     assert not any(worse.values()), f"AMServer is worse in these figures: {worse}"

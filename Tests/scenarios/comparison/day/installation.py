@@ -17,6 +17,7 @@ from scenarios.comparison.day.script import (
     GROUP_WAIT,
     OPERATIONS,
     PEER_TIMEOUT,
+    RESOLVE_GRACE,
     TEAM,
     Settings,
     Silence,
@@ -24,9 +25,10 @@ from scenarios.comparison.day.script import (
 
 
 class Installation:
-    def __init__(self, world: World, name: str, program: Path, nodes: int, resolve_grace: float = 0) -> None:
-        self.world, self.clock, self.name = world, world.clock, name
-        self.diary = world.day.diaries[name] = Diary(resolve_grace=resolve_grace)
+    def __init__(self, world: World, name: str, program: Path, nodes: int, grace: float | None = None) -> None:
+        """`grace` is None for a program that may lack --alerts.resolve-grace."""
+        self.world, self.clock, self.name, self.grace = world, world.clock, name, grace
+        self.diary = world.day.diaries[name] = Diary(resolve_grace=grace or 0)
         self.peers = [free_address() for _ in range(nodes)] if nodes > 1 else []
         self.nodes = [
             self.node(f"{name}-{number}", program, own, self.peers)
@@ -60,8 +62,8 @@ class Installation:
             ],
         )
         node.command.append(f"--web.external-url=http://{node.address}")
-        if self.diary.resolve_grace:
-            node.command.append(f"--alerts.resolve-grace={self.clock.span(self.diary.resolve_grace)}")
+        if self.grace is not None and (self.grace, self.clock.speed) != (RESOLVE_GRACE, 1):
+            node.command.append(f"--alerts.resolve-grace={self.clock.span(self.grace)}")
         node.write(self.configuration())
         return node
 

@@ -15,6 +15,7 @@ from scenarios.comparison.day.script import (
     EVALUATION,
     GROUP_INTERVAL,
     LAG,
+    LONG_RULE,
     OPERATIONS,
     PATIENCE,
     RESTART_WAIT,
@@ -25,7 +26,7 @@ from scenarios.comparison.day.script import (
 from scenarios.comparison.day.truth import Truth
 
 # The causes of a false "resolved". Without a grace, an alert that expires after a lone restart of Prometheus
-# is resolved by both programs, and one whose `for` outlasts RESTART_WAIT is resolved by AMServer.
+# is resolved by both programs. AMServer resolves that of LONG_RULE when its wait for the sender is over.
 # No grace helps a single node that has lost its volume: it closes a group without knowing all its alerts.
 # A program that has resolved the alert falsely before has none in that row.
 LONE_RESTART = "false resolved: lone restart"
@@ -126,9 +127,12 @@ class Judge:
         expiry = self.truth.posts.expiry(alert, at - LAG, at)
         if not expiry or not expiry.restart:
             return OTHER_CAUSE
-        if expiry.restart.name == "prometheus":
-            return LONE_RESTART
-        return LONG_FOR if at > expiry.restart.at + OPERATIONS["joint"] + RESTART_WAIT else OTHER_CAUSE
+        is_lone = expiry.restart.name == "prometheus"
+        if (alert.alertname, alert.severity) == LONG_RULE and (self.diary.resolve_grace or not is_lone):
+            wait = self.diary.resolve_grace if is_lone else RESTART_WAIT
+            if at > expiry.restart.at + OPERATIONS[expiry.restart.name] + wait:
+                return LONG_FOR
+        return LONE_RESTART if is_lone else OTHER_CAUSE
 
     def dropped(self, message: Message) -> list[Alert]:
         """The lasting, unmuted incidents that are open at the destination, and that the message omits or

@@ -91,8 +91,8 @@ def play(options: Options, seed: int, clock: Clock, folder: Path) -> Day:
     folder.mkdir(parents=True)
     world = World(day, clock, folder, free_address())
     installations = [
-        Installation(world, "ours", options.amserver, options.nodes),
-        Installation(world, "grace", options.amserver, options.nodes, RESOLVE_GRACE),
+        Installation(world, "ours", options.amserver, options.nodes, RESOLVE_GRACE),
+        Installation(world, "no-grace", options.amserver, options.nodes, 0),
         Installation(world, "original", options.alertmanager, options.nodes),
         Installation(world, "control", options.alertmanager, options.nodes),
     ]

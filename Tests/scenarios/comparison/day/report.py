@@ -16,15 +16,15 @@ GAINS = (OTHER_CAUSE, "duplicates")
 # The accepted price of keeping alerts: by how much each column may exceed the worse Alertmanager, in seconds
 # or for each 1,000 pages owed. These are a little above the largest excess that was measured.
 PRICES: dict[str, dict[str, float]] = {
-    "continued without a page": {"ours": 5, "grace": 10},
-    LONG_FOR: {"ours": 25, "grace": 0},
-    LOST_VOLUME: {"ours": 5, "grace": 5},
-    "median delay of resolved s": {"ours": 30, "grace": 30},
+    "continued without a page": {"ours": 10, "no-grace": 5},
+    LONG_FOR: {"ours": 25, "no-grace": 25},
+    LOST_VOLUME: {"ours": 5, "no-grace": 5},
+    "median delay of resolved s": {"ours": 30, "no-grace": 30},
     # With --calm, the alerts that would still be waiting are resolved late.
-    "lost ends: resolved late": {"ours": 15, "grace": 35},
-    "lost ends: still waiting": {"ours": 5, "grace": 35},
-    "lost ends: pages": {"ours": 6, "grace": 6},
-    "lists what was over": {"ours": 65, "grace": 110},
+    "lost ends: resolved late": {"ours": 35, "no-grace": 15},
+    "lost ends: still waiting": {"ours": 35, "no-grace": 5},
+    "lost ends: pages": {"ours": 6, "no-grace": 6},
+    "lists what was over": {"ours": 110, "no-grace": 65},
 }
 
 
@@ -41,11 +41,12 @@ def is_worse(table: dict[str, dict[str, float]], name: str, figure: str) -> bool
 
 
 def worse_figures(table: dict[str, dict[str, float]], name: str) -> list[str]:
-    """With the grace, only a lost volume excuses a false "resolved", and chance no untold incident."""
+    """By default, only a lost volume or a long `for` excuses a false "resolved", nothing an overdue page, and
+    chance no untold incident."""
     ours, original, control = table[name], table["original"], table["control"]
     limits: dict[str, float] = {}
-    if name == "grace":
-        limits = {LONE_RESTART: 0, LONG_FOR: 0, OTHER_CAUSE: 0}
+    if name == "ours":
+        limits = {LONE_RESTART: 0, OTHER_CAUSE: 0, "overdue": 0}
         limits["never told"] = max(original["never told"], control["never told"])
     return [
         figure

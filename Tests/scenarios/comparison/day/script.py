@@ -21,11 +21,11 @@ RULES = {  # The `for` of each rule.
     ("ReplicasMissing", "warning"): 900,
 }
 FLAPPING_RULES = {("LatencyHigh", "critical"): 0, ("Throttled", "warning"): 0}
-# Its `for` outlasts RESTART_WAIT and leaves no time to fire in a day, so its incidents begin before the day.
+# Its `for` outlasts both waits and leaves no time to fire in a day, so its incidents begin before the day.
 LONG_RULE = ("BackupOverdue", "critical")
 ALL_RULES = RULES | FLAPPING_RULES | {LONG_RULE: 1500}
 RESTART_WAIT = 1200  # How long AMServer waits after a start for a stored alert, without a grace.
-RESOLVE_GRACE = max(ALL_RULES.values()) + 300  # As the manual recommends.
+RESOLVE_GRACE = 1200  # The default of --alerts.resolve-grace.
 OPERATIONS = {  # How long each takes at most.
     "reload": 30,
     "new-route": 30,

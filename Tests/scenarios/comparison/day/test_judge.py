@@ -4,6 +4,7 @@ import random
 
 import pytest
 
+from scenarios.comparison.day import judge
 from scenarios.comparison.day.judge import (
     DROPS,
     FALSE_RESOLVED,
@@ -90,7 +91,7 @@ class TestFalseResolved:
             pytest.param("prometheus", 600, 900, LONE_RESTART, id="lone-restart"),
             pytest.param("prometheus", 2100, 900, OTHER_CAUSE, id="lone-restart-still-posted"),
             pytest.param("joint", 600, 900, OTHER_CAUSE, id="joint-restart-within-the-wait"),
-            pytest.param("joint", 600, 1900, LONG_FOR, id="joint-restart-after-the-wait"),
+            pytest.param("joint", 600, 1900, OTHER_CAUSE, id="joint-restart-after-the-wait"),
             pytest.param("joint", 2100, 1900, OTHER_CAUSE, id="joint-restart-still-posted"),
         ],
     )
@@ -98,6 +99,20 @@ class TestFalseResolved:
         score = figures(firing_posts(20, posted_until), [page(50), resolution(at)], restart)
         assert score[cause] == 1
         assert score[FALSE_RESOLVED] == 1
+
+    @pytest.mark.parametrize(
+        ("restart", "grace", "at", "cause"),
+        [
+            ("joint", 0, 1800, OTHER_CAUSE),
+            ("joint", 0, 1900, LONG_FOR),
+            ("prometheus", 1200, 1800, LONE_RESTART),
+            ("prometheus", 1200, 1900, LONG_FOR),
+            ("prometheus", 0, 1900, LONE_RESTART),
+        ],
+    )
+    def test_only_the_long_rule_may_outlast_a_wait(self, monkeypatch, restart, grace, at, cause):
+        monkeypatch.setattr(judge, "LONG_RULE", (ALERT.alertname, ALERT.severity))
+        assert figures(firing_posts(20, 600), [page(50), resolution(at)], restart, grace=grace)[cause] == 1
 
     @pytest.mark.parametrize(
         ("messages", "cause"),
@@ -183,7 +198,7 @@ class TestVerdict:
         }
         return worse_figures(table, name)
 
-    @pytest.mark.parametrize("name", ["ours", "grace"])
+    @pytest.mark.parametrize("name", ["ours", "no-grace"])
     def test_a_thousand_against_none_fails_in_every_figure_that_is_a_fault(self, name):
         passing = [one for one in figures([], []) if self.verdict(name, one, 1000, 0, 0) != [one]]
         # Two only describe the day, one is a sum of judged figures, and one is the configured wait.
@@ -192,14 +207,15 @@ class TestVerdict:
     @pytest.mark.parametrize(
         ("name", "figure", "value", "original", "control"),
         [
-            ("grace", "continued without a page", 38, 28, 28),
+            ("ours", "continued without a page", 38, 28, 28),
             ("ours", LONG_FOR, 16, 0, 0),
-            ("ours", "lost ends: resolved late", 15, 8, 8),
-            ("grace", "lost ends: still waiting", 36, 7, 5),
+            ("no-grace", LONG_FOR, 16, 0, 0),
+            ("no-grace", "lost ends: resolved late", 15, 8, 8),
+            ("ours", "lost ends: still waiting", 36, 7, 5),
+            ("no-grace", "lost ends: pages", 5, 1, 0),
             ("ours", "lost ends: pages", 5, 1, 0),
-            ("grace", "lost ends: pages", 5, 1, 0),
-            ("ours", "lists what was over", 47, 5, 4),
-            ("grace", "lists what was over", 94, 5, 4),
+            ("no-grace", "lists what was over", 47, 5, 4),
+            ("ours", "lists what was over", 94, 5, 4),
         ],
     )
     def test_a_measured_price_passes_and_twice_as_much_fails(self, name, figure, value, original, control):
@@ -207,26 +223,26 @@ class TestVerdict:
         assert self.verdict(name, figure, 2 * value, original, control) == [figure]
 
     def test_a_price_grows_with_the_number_of_days(self):
-        assert self.verdict("ours", LONG_FOR, 32, 0, 0, owed=2072) == []
-        assert self.verdict("ours", LONG_FOR, 16, 0, 0, owed=259) == [LONG_FOR]
+        assert self.verdict("no-grace", LONG_FOR, 32, 0, 0, owed=2072) == []
+        assert self.verdict("no-grace", LONG_FOR, 16, 0, 0, owed=259) == [LONG_FOR]
 
     @pytest.mark.parametrize(
-        "cause", [LONE_RESTART, LONG_FOR, OTHER_CAUSE], ids=["lone-restart", "long-for", "other"]
+        "cause", [LONE_RESTART, OTHER_CAUSE, "overdue"], ids=["lone-restart", "other", "overdue"]
     )
-    def test_the_grace_allows_no_false_resolved(self, cause):
-        assert self.worse("grace", cause, 0) == []
-        assert self.worse("grace", cause, 1) == [cause]
+    def test_the_default_allows_no_false_resolved_and_no_overdue_page(self, cause):
+        assert self.worse("ours", cause, 0) == []
+        assert self.worse("ours", cause, 1) == [cause]
 
     def test_chance_excuses_an_untold_incident_only_without_the_grace(self):
-        assert self.worse("ours", "never told", 23) == []
-        assert self.worse("grace", "never told", 23) == ["never told"]
+        assert self.worse("no-grace", "never told", 23) == []
+        assert self.worse("ours", "never told", 23) == ["never told"]
 
     def test_without_the_grace_a_lone_restart_may_cost_as_much_as_in_alertmanager(self):
-        assert self.worse("ours", LONE_RESTART, 23) == []
-        assert self.worse("ours", LONE_RESTART, 30) == [LONE_RESTART]
+        assert self.worse("no-grace", LONE_RESTART, 23) == []
+        assert self.worse("no-grace", LONE_RESTART, 30) == [LONE_RESTART]
 
     def test_other_false_resolved_must_not_exceed_either_alertmanager(self):
-        assert self.worse("ours", OTHER_CAUSE, 21) == [OTHER_CAUSE]
+        assert self.worse("no-grace", OTHER_CAUSE, 21) == [OTHER_CAUSE]
 
 
 class TestScript:
