@@ -11,8 +11,8 @@ package struct Hop: Sendable, Equatable {
     package var carriesBody = true
     /// Whether the chain has left the first host and its subdomains. From then on no credentials are sent.
     package var hasLeftFirstHost = false
-    /// The Referer that the redirect sets, or nil if there is none or the caller set one.
-    package var referer: String?
+    /// Whether the credentials and headers of the options are sent.
+    package var carriesOptions = true
     /// How many requests of the chain were sent before this one.
     package var before = 0
 
@@ -28,8 +28,8 @@ package struct Hop: Sendable, Equatable {
     }
 }
 
-/// Go's rules for redirects, as pure functions.
-/// Source: Go net/http client.go (redirectBehavior, makeHeadersCopier, refererForURL, defaultCheckRedirect).
+/// Go's rules for redirects, as pure functions. Unlike Go, they send no Referer, because a URL may be a secret.
+/// Source: Go net/http client.go (redirectBehavior, makeHeadersCopier, defaultCheckRedirect).
 package enum RedirectRule {
     package enum Decision: Sendable, Equatable {
         /// The response is the result.
@@ -84,9 +84,13 @@ package enum RedirectRule {
         if next.hasLeftFirstHost {
             next.headers.all.removeAll { sensitive.contains($0.name.lowercased()) }
         }
-        // Send no Referer from https to http, because it would expose the previous URL on the network.
-        let sendsReferer = !(hop.url.scheme == "https" && target.scheme == "http")
-        next.referer = sendsReferer && next.headers["Referer"] == nil ? hop.url.withoutUser : nil
+        // Any header may be a secret, and a request without the body delivers nothing. So a sign-in page on
+        // another host gets none of them, and neither does a network without TLS.
+        let leavesTLS: Bool = hop.url.scheme == "https" && target.scheme != "https"
+        if !next.carriesBody, leavesTLS || target.host.lowercased() != hop.url.host.lowercased() {
+            next.headers = HTTPFields()
+            next.carriesOptions = false
+        }
         return .follow(next)
     }
 

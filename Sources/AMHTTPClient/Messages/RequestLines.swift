@@ -44,12 +44,11 @@ enum RequestLines {
             lines.append(try line(name, field.value))
         }
         if !has.agent { lines.append("User-Agent: \(defaultUserAgent)") }
-        if let referer = hop.referer { lines.append(try line("Referer", referer)) }
         if let host = additions.host { lines.append("Host: \(host)") }
         if !has.authorization, let value = authorization(hop, additions) {
             lines.append(try line("Authorization", value))
         }
-        for field in additions.fields {
+        for field in additions.fields where hop.carriesOptions {
             let name = field.name
             if hop.hasLeftFirstHost, RedirectRule.sensitive.contains(name.lowercased()) { continue }
             if name == "Content-Type" { has.type = true }
@@ -62,7 +61,7 @@ enum RequestLines {
 
     private static func authorization(_ hop: Hop, _ additions: Additions) -> String? {
         if let user = hop.url.user { return basic(user.name, user.password ?? "") }
-        return hop.hasLeftFirstHost ? nil : additions.authorization
+        return hop.hasLeftFirstHost || !hop.carriesOptions ? nil : additions.authorization
     }
 
     /// Basic authentication. Source: RFC 7617.

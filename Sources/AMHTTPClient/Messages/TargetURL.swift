@@ -96,9 +96,6 @@ package struct TargetURL: Sendable, Equatable {
         return copy.text(userinfo: nil)
     }
 
-    /// The URL for the Referer header, without user and password.
-    package var withoutUser: String { text(userinfo: nil) }
-
     private func text(userinfo: String?) -> String {
         var out = scheme.isEmpty ? "" : "\(scheme):"
         if hasAuthority { out += "//" + (userinfo.map { "\($0)@" } ?? "") + hostHeader }

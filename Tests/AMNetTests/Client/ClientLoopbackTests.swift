@@ -89,7 +89,7 @@ import Testing
         server.stop()
     }
 
-    @Test func `redirects are followed as in Go`() async throws {
+    @Test func `redirects are followed as in Go, but without a Referer`() async throws {
         let server = LoopbackServer { request in
             switch request.target {
             case "/302": .respond(302, [("Location", "/moved")])
@@ -115,8 +115,8 @@ import Testing
         }
         #expect(
             trail == [
-                "POST /302 1 application/json", "GET /moved 0 - from /302",
-                "POST /307 1 application/json", "POST /moved?x=1 1 application/json from /307",
+                "POST /302 1 application/json", "GET /moved 0 -",
+                "POST /307 1 application/json", "POST /moved?x=1 1 application/json",
                 "POST /nowhere 1 application/json",
             ])
         let failure = await Self.failure(client, Self.post(server.url("/loop")))
@@ -144,6 +144,25 @@ import Testing
             [got.headers["Authorization"] ?? "-", got.headers["Cookie"] ?? "-"] + got.headers.values("X-One")
         }
         #expect(sent == [["Bearer tok en", "c", "a", "b"], ["-", "-", "a", "b"], ["-", "-", "a", "b"]])
+        client.stop(graceMilliseconds: 0)
+        first.stop()
+        second.stop()
+    }
+
+    @Test func `a sign-in page on another host gets no header, and later requests have theirs again`()
+        async throws
+    {
+        let second = LoopbackServer { _ in .respond(200) }
+        let first = LoopbackServer { _ in .respond(302, [("Location", "http://localhost:\(second.port)/")]) }
+        let client = HTTPClient()
+        var request = OutgoingRequest(method: "GET", url: first.url("/hush"))
+        request.options.authorization = .credentials(type: "Bearer", .inline("hush"))
+        request.options.headers = [HTTPHeaderSetting(name: "x-one", values: [.inline("hush")])]
+        for _ in 0..<2 { _ = try await client.send(request) }
+        let sent = (first.received + second.received).map { got in
+            got.headers.all.count { $0.value.contains("hush") }
+        }
+        #expect(sent == [2, 2, 0, 0])
         client.stop(graceMilliseconds: 0)
         first.stop()
         second.stop()

@@ -45,7 +45,7 @@ import Testing
             ("http://\u{301}h/\u{301}?\u{301}", "http://\u{301}h/%CC%81?%CC%81"),
         ]
         #expect(try table.map { try TargetURL(parsing: $0.0).requested } == table.map(\.1))
-        #expect(try TargetURL(parsing: "http://h/#a b\r\n").withoutUser == "http://h/#a b%0D%0A")
+        #expect(try TargetURL(parsing: "http://h/#a b\r\n").shown == "http://h/#a b%0D%0A")
     }
 
     @Test func `an invalid URL is refused with Go's error text`() {
@@ -101,22 +101,19 @@ import Testing
             case .follow(let next):
                 let names = next.headers.all.map(\.name).joined(separator: ",")
                 let body = next.carriesBody ? "body" : "bare"
-                return "\(next.method) \(next.url.shown) \(body) \(names) \(next.referer ?? "-")"
+                return "\(next.method) \(next.url.shown) \(body) \(names)"
             }
         }
         let table: [(String, String, Int, String?, String)] = [
-            ("POST", "http://a/x", 301, "/y", "GET http://a/y bare Cookie,X http://a/x"),
-            ("POST", "http://a/x", 303, "/y", "GET http://a/y bare Cookie,X http://a/x"),
-            ("HEAD", "http://a/x", 302, "/y", "HEAD http://a/y bare Cookie,X http://a/x"),
-            ("PUT", "http://a/x", 308, "y", "PUT http://a/y body Content-Type,Cookie,X http://a/x"),
-            (
-                "POST", "http://a/x", 307, "http://s.a/y",
-                "POST http://s.a/y body Content-Type,Cookie,X http://a/x"
-            ),
-            ("POST", "http://s.a/x", 307, "http://a/y", "POST http://a/y body Content-Type,X http://s.a/x"),
-            ("POST", "http://a/x", 307, "http://ba/y", "POST http://ba/y body Content-Type,X http://a/x"),
-            ("POST", "https://a/x", 307, "http://a/y", "POST http://a/y body Content-Type,Cookie,X -"),
-            ("POST", "http://u:p@a/x", 302, "/y", "GET http://u:***@a/y bare Cookie,X http://a/x"),
+            ("POST", "http://a/x", 301, "/y", "GET http://a/y bare Cookie,X"),
+            ("POST", "http://a/x", 303, "/y", "GET http://a/y bare Cookie,X"),
+            ("HEAD", "http://a/x", 302, "/y", "HEAD http://a/y bare Cookie,X"),
+            ("PUT", "http://a/x", 308, "y", "PUT http://a/y body Content-Type,Cookie,X"),
+            ("POST", "http://a/x", 307, "http://s.a/y", "POST http://s.a/y body Content-Type,Cookie,X"),
+            ("POST", "http://s.a/x", 307, "http://a/y", "POST http://a/y body Content-Type,X"),
+            ("POST", "http://a/x", 307, "http://ba/y", "POST http://ba/y body Content-Type,X"),
+            ("POST", "https://a/x", 307, "http://a/y", "POST http://a/y body Content-Type,Cookie,X"),
+            ("POST", "http://u:p@a/x", 302, "/y", "GET http://u:***@a/y bare Cookie,X"),
             ("POST", "http://a/x", 302, nil, "stay"), ("POST", "http://a/x", 304, "/y", "stay"),
             ("POST", "http://a/x", 300, "/y", "stay"), ("POST", "http://a/x", 200, "/y", "stay"),
             (
@@ -138,6 +135,28 @@ import Testing
         #expect(hop.url == start && hop.hasLeftFirstHost && hop.before == 2)
         let lines = try RequestLines.lines(for: hop, adding: .init(authorization: "Bearer x"))
         #expect(!lines.contains { $0.hasPrefix("Authorization") })
+    }
+
+    /// Each row has the redirects from `https://a/`, and the secrets that the last request has.
+    @Test(
+        arguments: [
+            ([(301, "https://b/")], 0), ([(302, "https://s.a/")], 0), ([(303, "http://a/")], 0),
+            ([(302, "https://b/"), (302, "https://a/")], 0), ([(302, "/x"), (307, "https://b/")], 0),
+            ([(302, "https://A:8443/")], 3), ([(308, "http://a/")], 3), ([(307, "https://b/")], 2),
+            ([(307, "https://b/"), (303, "/done")], 2), ([(307, "http://a/"), (301, "https://a/")], 3),
+        ] as [([(Int, String)], Int)])
+    func `a request without the body takes no header to another host or out of TLS`(
+        chain: [(Int, String)], secrets: Int
+    ) throws {
+        let start = try TargetURL(parsing: "https://a/hush")
+        var hop = Hop(method: "POST", url: start, headers: HTTPFields([.init("X-Own", "hush")]))
+        for (status, location) in chain {
+            let decision = RedirectRule.decide(status: status, location: location, after: hop, first: start)
+            if case .follow(let next) = decision { hop = next }
+        }
+        let additions = RequestLines.Additions(authorization: "hush", fields: [.init("X-Configured", "hush")])
+        #expect(hop.before == chain.count)
+        #expect(try RequestLines.lines(for: hop, adding: additions).count { $0.contains("hush") } == secrets)
     }
 
     @Test func `Authorization comes from the caller, then the URL, then the options`() throws {

@@ -101,7 +101,7 @@ extension Transfer {
 
     private func setLines(for hop: Hop, hasBody: Bool) throws(RequestLines.Invalid) {
         let key = LinesKey(
-            headers: hop.headers, referer: hop.referer, user: hop.url.user,
+            headers: hop.headers, carriesOptions: hop.carriesOptions, user: hop.url.user,
             hasLeftFirstHost: hop.hasLeftFirstHost, host: hostLine(of: hop.url), hasBody: hasBody,
             generation: profile.headerGeneration)
         guard key != linesKey else { return }

@@ -13,7 +13,7 @@ extension Transfer {
     /// What the header lines depend on. If the next request has an equal key, it reuses the lines.
     struct LinesKey: Equatable {
         var headers: HTTPFields
-        var referer: String?
+        var carriesOptions: Bool
         var user: GoURL.User?
         var hasLeftFirstHost: Bool
         var host: String?
