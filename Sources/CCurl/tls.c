@@ -30,7 +30,7 @@
     each(X509_STORE_CTX_new) each(X509_STORE_CTX_set0_trusted_stack) each(X509_STORE_CTX_set_error) \
     each(X509_VERIFY_PARAM_set1) each(SSL_CTX_get_ex_data) each(SSL_CTX_set_ex_data) each(X509_up_ref) \
     each(X509_get_ext) each(X509_get_ext_by_NID) each(X509V3_EXT_print) each(BIO_ctrl) each(BIO_free) each(BIO_new) \
-    each(BIO_s_mem) each(X509_VERIFY_PARAM_set_auth_level)
+    each(BIO_s_mem) each(X509_VERIFY_PARAM_set_auth_level) each(X509_get_ext_d2i) each(GENERAL_NAMES_free)
 
 #define DECLARE(name) __typeof__(name) *name;
 static struct { FUNCTIONS(DECLARE) } ssl;
@@ -183,6 +183,19 @@ static void keep_certificate(SSL_CTX *context, X509 *certificate) {
     ssl.X509_free(previous);
 }
 
+/* Whether a certificate has a DNS name or an IP address. Without one, libcurl would take the common name for the host.
+   Go does not, because a CA may issue such certificates to users and clients. */
+static bool names_a_host(X509 *certificate) {
+    GENERAL_NAMES *names = ssl.X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    bool has_one = false;
+    for (int i = 0; !has_one && i < ssl.OPENSSL_sk_num((const OPENSSL_STACK *)names); i++) {
+        const GENERAL_NAME *name = ssl.OPENSSL_sk_value((const OPENSSL_STACK *)names, i);
+        has_one = name->type == GEN_DNS || name->type == GEN_IPADD;
+    }
+    ssl.GENERAL_NAMES_free(names);
+    return has_one;
+}
+
 /* A chain ends at its first anchor. That is a certificate that the server has sent, or the issuer of one. */
 static int verify(X509_STORE_CTX *context, void *tls_context) {
     keep_certificate(tls_context, ssl.X509_STORE_CTX_get0_cert(context));
@@ -199,6 +212,10 @@ static int verify(X509_STORE_CTX *context, void *tls_context) {
     if (!is_valid && verify_with_each_anchor(context)) {
         ssl.X509_STORE_CTX_set_error(context, X509_V_OK);
         is_valid = true;
+    }
+    if (is_valid && !names_a_host(ssl.X509_STORE_CTX_get0_cert(context))) {
+        ssl.X509_STORE_CTX_set_error(context, X509_V_ERR_HOSTNAME_MISMATCH);
+        is_valid = false;
     }
     ssl.ERR_pop_to_mark();
     return is_valid;

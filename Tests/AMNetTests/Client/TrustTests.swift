@@ -201,6 +201,34 @@ import Testing
         server.stop()
     }
 
+    @Test(arguments: [
+        ("", "localhost", "certificate relies on legacy Common Name field, use SANs instead"),
+        ("", "127.0.0.1", "cannot validate certificate for 127.0.0.1 because it doesn't contain any IP SANs"),
+        (
+            "email:a@localhost", "localhost",
+            "certificate is not valid for any names, but wanted to match localhost"
+        ),
+        ("email:a@localhost,DNS:localhost", "localhost", ""), ("IP:127.0.0.1", "127.0.0.1", ""),
+    ])
+    func `a common name does not name a server`(names: String, host: String, cause: String) async throws {
+        let directory = TestDirectory()
+        let identity = OpenSSLServer.Identity(
+            certificate: directory.path + "/own.pem", key: directory.path + "/own.key")
+        OpenSSLServer.run(
+            [
+                "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
+                "/CN=\(host)", "-keyout", identity.key, "-out", identity.certificate,
+            ] + (names.isEmpty ? [] : ["-addext", "subjectAltName=\(names)"]))
+        let server = try #require(OpenSSLServer(identity))
+        defer { server.stop() }
+        var tls = HTTPClientOptions.TLS()
+        (tls.ca, tls.serverName) = (.file(identity.certificate), host)
+        let expected = cause.isEmpty ? "200" : "tls: failed to verify certificate: x509: " + cause
+        #expect(await Self.get(server.port, [:], tls) == expected)
+        tls.insecureSkipVerify = true
+        #expect(await Self.get(server.port, [:], tls) == "200")
+    }
+
     @Test func `a weak certificate is rejected, even if old versions of TLS are allowed`() async throws {
         let chain = Chain()
         let table: [(options: [String], isTrusted: Bool)] = [

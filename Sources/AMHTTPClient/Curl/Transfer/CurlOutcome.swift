@@ -96,9 +96,12 @@ struct CurlOutcome {
 
     private var verificationFailure: String {
         switch result {
+        // 62 means that the certificate has neither a DNS name nor an IP address.
+        case 62 where certificateNames.isEmpty && IPAddress(expectedName) == nil:
+            "certificate relies on legacy Common Name field, use SANs instead"
         // 0 (valid) or 1 (unspecified) means that the host name did not match: libcurl checks the name first,
         // and fails before it has stored OpenSSL's result.
-        case 0, 1: NameMismatch.message(certificateNames, expected: expectedName)
+        case 0, 1, 62: NameMismatch.message(certificateNames, expected: expectedName)
         case 9, 10: "certificate has expired or is not yet valid: "
         case 26: "certificate specifies an incompatible key usage"
         default: "certificate signed by unknown authority"
