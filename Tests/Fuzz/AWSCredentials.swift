@@ -61,7 +61,7 @@ enum AWSCredentials {
         let issuers = ["http://sts/", "http://agent/", "http://instance/"].filter { issuer in
             sent.contains { $0.url.utf8.starts(with: issuer.utf8) }
         }
-        // With `credential_source`, the credentials of the agent or the instance sign a request to STS.
+        // For a profile's role, the credentials of the agent or the instance sign a request to STS.
         let assumesRole: Bool = issued.status == 200 && issuers.first == "http://sts/"
         must(issuers.count <= (assumesRole ? 2 : 1), "an issuer's failure does not lead to another issuer")
     }

@@ -250,6 +250,51 @@ import Testing
         #expect(signer.contains("uses credential_process, which is not supported; \(Self.instanceFailed)"))
     }
 
+    @Test(
+        arguments: [
+            ("profile: paging", [:], "paging"), ("", ["AWS_PROFILE": "paging"], "paging"),
+            ("profile: default", [:], "default"), ("profile: chained", [:], "base"),
+        ] as [(String, [String: String], String)])
+    func `a missing profile fails the attempt, and nothing else signs`(
+        signing: String, variables: [String: String], name: String
+    ) async throws {
+        let files: [String: String] = ["/config": "[profile chained]\nrole_arn = b\nsource_profile = base"]
+        let (signer, sent) = try await Self.run(variables, signing: signing, files: files)
+        #expect(signer == "retry, other: the AWS profile \"\(name)\" was not found in /config")
+        #expect(sent.isEmpty)
+    }
+
+    @Test(
+        arguments: [
+            ("profile: empty", [:], "INSTANCE"), ("", ["AWS_DEFAULT_PROFILE": "paging"], "INSTANCE"),
+            ("profile: paging, access_key: OWN, secret_key: s", [:], "OWN"),
+            ("", ["AWS_PROFILE": "paging", "AWS_ACCESS_KEY_ID": "ENV", "AWS_SECRET_ACCESS_KEY": "s"], "ENV"),
+        ] as [(String, [String: String], String)])
+    func `a profile may be empty, and may be missing if it is not needed`(
+        signing: String, variables: [String: String], key: String
+    ) async throws {
+        let files: [String: String] = ["/config": "[profile empty]"]
+        #expect(try await Self.run(variables, signing: "region: r, " + signing, files: files).signer == key)
+    }
+
+    @Test(
+        arguments: [
+            ("aws_access_key_id = OWN\naws_secret_access_key = s", true, ["OWN", "ROLE"]),
+            ("", true, ["CONTAINER", "ROLE"]), ("", false, ["INSTANCE", "ROLE"]),
+            ("sso_session = work", false, ["INSTANCE"]), ("credential_source = Ec2", false, ["INSTANCE"]),
+        ] as [(String, Bool, [String])])
+    func `a profile's role without a source is assumed with its own keys, or else the machine's`(
+        more: String, isContainer: Bool, keys: [String]
+    ) async throws {
+        let files: [String: String] = ["/config": "[default]\nrole_arn = b\n" + more]
+        let (_, sent) = try await Self.run(isContainer ? Self.container : [:], files: files)
+        let signers: [String] = sent.compactMap { request in
+            let scope: Substring? = request.headers["Authorization"]?.split(separator: "Credential=").last
+            return scope.map { String($0.prefix { $0 != "/" }) }
+        }
+        #expect(signers == keys)
+    }
+
     @Test func `only a configured profile comes before the environment`() async throws {
         let files: [String: String] = [
             "/config": "[profile team]\naws_access_key_id = PROFILE\naws_secret_access_key = s",

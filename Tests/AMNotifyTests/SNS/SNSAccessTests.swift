@@ -13,6 +13,7 @@ import Testing
         "/home/.aws/config": """
         [default]
         region = eu-default-1
+        [profile none]
         [profile  team]
         region=cn-north-1
         role_arn = arn:role

@@ -32,6 +32,10 @@ extension AWSAccess {
         case .profile: break
         }
         if let keys = try await keysOfProfile() { return keys }
+        return try await keysOfMachine()
+    }
+
+    private func keysOfMachine() async throws(DeliveryFailure) -> AWSKeys {
         do throws(DeliveryFailure) {
             if let keys = try await keysOfContainer() { return keys }
             if let keys = try await keysOfInstance() { return keys }
@@ -89,6 +93,7 @@ extension AWSAccess {
         switch role.source {
         case .keys(let keys): own = keys
         case .machine(let source): own = try await keys(of: source)
+        case .anyMachine: own = try await keysOfMachine()
         case .webIdentity(let tokenFile):
             return try await keysOfWebIdentity(tokenFile: tokenFile, role: role.name)
         }

@@ -24,13 +24,19 @@ struct AWSAccess: Sendable {
         "PriorRequestNotComplete", "RequestTimeout", "RequestTimeoutException",
     ]
 
-    /// - Throws: A retryable error if no region is configured, reading a profile file times out, or CA
-    ///   certificates cannot be read.
+    /// - Throws: A retryable error if no region is configured, the profile that should sign is missing,
+    ///   reading a profile file times out, or CA certificates cannot be read.
     init(
         _ entry: SNS, _ notification: Notification, _ context: IntegrationContext
     ) async throws(DeliveryFailure) {
         let signing: SNSSection.Signing = entry.signing
         let profile: AWSProfile = try await AWSProfile(named: signing.profile, context)
+        // Without the profile, the machine's role would sign, which nobody has chosen.
+        if let absence = profile.absence,
+            case .profile = Self.firstSource(signing, variable: context.machine.variable)
+        {
+            throw DeliveryFailure(absence, mayRetry: true)
+        }
         self.signing = signing
         self.notification = notification
         self.context = context

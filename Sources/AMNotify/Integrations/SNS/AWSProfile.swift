@@ -14,6 +14,8 @@ struct AWSProfile: Sendable {
     enum RoleSource: Sendable {
         case keys(AWSKeys)
         case machine(MachineSource)
+        /// The container's agent if there is one, or else the EC2 instance.
+        case anyMachine
         case webIdentity(tokenFile: String)
     }
 
@@ -27,6 +29,8 @@ struct AWSProfile: Sendable {
     private let name: String
     private let values: [String: String]
     private let source: [String: String]
+    /// An error message if no file has the profile that was asked for, or its `source_profile`. Otherwise nil.
+    let absence: String?
 
     /// The maximum number of lines of one file.
     private static let maxLines = 10_000
@@ -57,13 +61,24 @@ struct AWSProfile: Sendable {
         let texts: [(String, Bool)] = Self.files(variable).compactMap { path, isConfig in
             read(path).map { (String(decoding: $0, as: UTF8.self), isConfig) }
         }
-        func values(of name: String) -> [String: String] {
-            texts.reduce(into: [:]) { values, text in
-                values.merge(Self.values(of: name, in: text.0, isConfig: text.1)) { $1 }
+        func values(of name: String) -> [String: String]? {
+            let found: [[String: String]] = texts.compactMap {
+                Self.values(of: name, in: $0.0, isConfig: $0.1)
             }
+            return found.isEmpty ? nil : found.reduce([:]) { $0.merging($1) { $1 } }
         }
-        self.values = values(of: self.name)
-        source = self.values["source_profile"].map(values(of:)) ?? [:]
+        let own: [String: String]? = values(of: self.name)
+        let sourceName: String = own?["source_profile"] ?? ""
+        let source: [String: String]? = sourceName.isEmpty ? [:] : values(of: sourceName)
+        // As in the SDK, the profile of `AWS_DEFAULT_PROFILE` may be missing, like `default`.
+        let isRequired: Bool = !name.isEmpty || variable("AWS_PROFILE")?.isEmpty == false
+        let missing: String? = own == nil && isRequired ? self.name : source == nil ? sourceName : nil
+        let paths: String = Self.files(variable).map(\.path).joined(separator: " or ")
+        self.values = own ?? [:]
+        self.source = source ?? [:]
+        absence = missing.map {
+            "the AWS profile \(Quote.quote($0)) was not found" + (paths.isEmpty ? "" : " in \(paths)")
+        }
     }
 
     /// The configuration file, then the credentials file.
@@ -82,6 +97,13 @@ struct AWSProfile: Sendable {
     /// SSO. Otherwise nil.
     var unsupportedCredentials: String? {
         guard keys == nil, role == nil else { return nil }
+        return unsupportedSource.map {
+            "the AWS profile \(Quote.quote(name)) uses \($0), which is not supported"
+        }
+    }
+
+    /// The source that the profile names, for a profile without a supported one. Nil if it names none.
+    private var unsupportedSource: String? {
         let source: String =
             self["role_arn"].isEmpty
             ? "a credential_source without role_arn"
@@ -91,9 +113,7 @@ struct AWSProfile: Sendable {
             ("credential_source", source), ("login_session", "login_session"),
             ("source_profile", "a source_profile without access keys"),
         ]
-        return kinds.first { !self[$0.0].isEmpty }.map {
-            "the AWS profile \(Quote.quote(name)) uses \($0.1), which is not supported"
-        }
+        return kinds.first { !self[$0.0].isEmpty }?.1
     }
 
     /// The value of a key, or an empty string if it is not set.
@@ -116,7 +136,9 @@ struct AWSProfile: Sendable {
             return keys.map(RoleSource.keys) ?? .machine(machine)
         }
         let tokenFile: String = self["web_identity_token_file"]
-        return tokenFile.isEmpty ? nil : .webIdentity(tokenFile: tokenFile)
+        if !tokenFile.isEmpty { return .webIdentity(tokenFile: tokenFile) }
+        if let keys { return .keys(keys) }
+        return unsupportedSource == nil ? .anyMachine : nil
     }
 
     private static func keys(_ values: [String: String]) -> AWSKeys? {
@@ -127,11 +149,11 @@ struct AWSProfile: Sendable {
             accessKey: access, secretKey: secret, sessionToken: values["aws_session_token"] ?? "")
     }
 
-    /// Returns a profile's settings. Their heading is `[name]` in the credentials file, and `[profile name]`
-    /// in the configuration file.
-    private static func values(of name: String, in text: String, isConfig: Bool) -> [String: String] {
+    /// Returns a profile's settings, or nil if the file lacks it. Their heading is `[name]` in the credentials
+    /// file, and `[profile name]` in the configuration file.
+    private static func values(of name: String, in text: String, isConfig: Bool) -> [String: String]? {
         let headings = isConfig ? ["profile \(name)", name == "default" ? name : ""] : [name]
-        var values: [String: String] = [:]
+        var values: [String: String]?
         var isInside = false
         for line in text.split(whereSeparator: \.isNewline).prefix(maxLines) {
             let line = String(line).trimmingWhiteSpace()
@@ -140,13 +162,14 @@ struct AWSProfile: Sendable {
                 let heading = line.dropFirst().prefix { $0 != "]" }
                 let normalized = heading.split(whereSeparator: \.isWhitespace).joined(separator: " ")
                 isInside = !normalized.isEmpty && headings.contains(normalized)
+                if isInside && values == nil { values = [:] }
                 continue
             }
             guard isInside, let separator = line.firstIndex(where: { $0 == "=" || $0 == ":" }) else {
                 continue
             }
             let key = String(line[..<separator]).trimmingWhiteSpace().lowercased()
-            values[key] = value(line[line.index(after: separator)...])
+            values?[key] = value(line[line.index(after: separator)...])
         }
         return values
     }
