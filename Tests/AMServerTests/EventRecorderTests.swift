@@ -152,7 +152,7 @@ import Testing
             """
         let node = try TestNode(Self.configuration("webhook_outputs: [{\(output)}]"), Self.flags)
         let drops =
-            #"alertmanager_event_output_drops_total{output="webhook:http://\#(receiver.address)/in/secret-path"}"#
+            #"alertmanager_event_output_drops_total{output="webhook:http://\#(receiver.address)"}"#
         try await pollWhile { try await node.metric(drops) != 1 }
         let connections = #"net_conntrack_dialer_conn_attempted_total{dialer_name="eventrecorder"}"#
         #expect(try await node.metric(connections) != nil)
@@ -165,6 +165,29 @@ import Testing
         }
         #expect(!node.log.all.joined().contains("hidden"))
         #expect(!node.log.all.joined().contains("secret-path"))
+    }
+
+    @Test func `webhooks on one host are numbered in the metrics, and keep their numbers at a reload`()
+        async throws
+    {
+        let receiver = try TestReceiver(status: 500)
+        func configuration(_ paths: [String]) -> String {
+            let outputs = paths.map { "{url: 'http://\(receiver.address)/hush-\($0)', max_retries: 1}" }
+            return Self.configuration("webhook_outputs: [\(outputs.joined(separator: ", "))]")
+        }
+        let node = try TestNode(configuration(["a", "b"]), Self.flags)
+        defer { node.server.stop() }
+        func drops(_ number: String) async throws -> Double? {
+            let output = "webhook:http://\(receiver.address)\(number)"
+            return try await node.metric("alertmanager_event_output_drops_total{output=\"\(output)\"}")
+        }
+        for number in ["", "#2"] { try await pollWhile { try await drops(number) != 1 } }
+        node.directory.write("alertmanager.yml", configuration(["b", "c"]))
+        #expect(try await node.send("POST", "/-/reload").status == 200)
+        _ = try await node.silence("A")
+        for number in ["", "#2"] { try await pollWhile { try await drops(number) != 2 } }
+        #expect(try await drops("#3") == nil)
+        #expect(try await !node.get("/metrics").text.contains("hush"))
     }
 
     /// Reads a named pipe to its end, on a thread.

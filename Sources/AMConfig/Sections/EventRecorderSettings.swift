@@ -124,10 +124,8 @@ extension EventRecorderSettings.FileOutput {
 }
 
 extension EventRecorderSettings.WebhookOutput {
-    /// Identifies an output that has no name: the URL without user, query and fragment.
-    package var destination: String {
-        url.map { "\($0.url.scheme)://\($0.url.host)\($0.url.escapedPath)" } ?? ""
-    }
+    /// Identifies an output that has no name: the scheme and host of its URL, whose path is often a secret.
+    package var destination: String { url.map { "\($0.url.scheme)://\($0.url.host)" } ?? "" }
 
     /// The output with defaults for its unset values. They are not filled in during decoding, because the
     /// printed configuration must not show them.

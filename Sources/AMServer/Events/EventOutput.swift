@@ -56,18 +56,17 @@ enum OutputSettings: Equatable, Sendable {
     /// version one.
     var schemaVersion: EventSchema.Version { identity.name.isEmpty ? .one : .two }
 
-    /// The value of the metrics' label `output`.
-    var name: String {
+    /// The name for the log and for the metrics' label `output`. It gets a number if it is among `taken`, as
+    /// for two webhooks on one host.
+    func name(besides taken: Set<String>) -> String {
         let (kind, name, destination) = identity
-        return [kind, name.isEmpty ? destination : name].filter { !$0.isEmpty }.joined(separator: ":")
-    }
-
-    /// The name for the log. It omits the path of a URL, which is often a secret.
-    var loggedName: String {
-        guard case .webhook(let webhook) = self, webhook.name.isEmpty, let url = webhook.url?.url else {
-            return name
+        let plain = [kind, name.isEmpty ? destination : name].filter { !$0.isEmpty }.joined(separator: ":")
+        var (candidate, number) = (plain, 1)
+        while taken.contains(candidate) {
+            number += 1
+            candidate = "\(plain)#\(number)"
         }
-        return "webhook:\(url.scheme)://\(url.host)"
+        return candidate
     }
 
     /// - Parameter wake: Called by the output, on any thread, when it has capacity again or becomes idle.

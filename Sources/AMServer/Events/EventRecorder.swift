@@ -38,7 +38,7 @@ final class EventRecorder: Sendable {
         context = OutputContext(
             schema: EventSchema(instance: HostName.current(), seed: system.next()), client: client,
             environment: ProcessEnvironment.trust)
-        let workers = OutputSettings.all(in: settings).map(start)
+        let workers = start(OutputSettings.all(in: settings), besides: [])
         let startup = QueuedEvent(.alertmanagerStartupEvent, at: SystemClock.wall(), position: 0)
         for worker in workers { worker.submit([startup]) }
         state.withLock { $0.current = workers }
@@ -76,14 +76,15 @@ final class EventRecorder: Sendable {
         let before = state.withLock { $0.current }
         var unused = before
         var kept: [OutputWorker] = []
-        var made: [OutputWorker] = []
+        var added: [OutputSettings] = []
         for settings in OutputSettings.all(in: section) {
             if let index = unused.firstIndex(where: { $0.settings == settings }) {
                 kept.append(unused.remove(at: index))
             } else {
-                made.append(start(settings))
+                added.append(settings)
             }
         }
+        let made: [OutputWorker] = start(added, besides: kept)
         let now = SystemClock.steady()
         if before.contains(where: { $0.creationFailure(by: now) == nil }),
             made.contains(where: { $0.creationFailure(by: now + Self.creationTime) != nil })
@@ -119,13 +120,19 @@ final class EventRecorder: Sendable {
         logLosses(dueBy: end + .hours(1))
     }
 
-    private func start(_ settings: OutputSettings) -> OutputWorker {
-        let report = state.withLock { state in
-            let report = state.reports[settings.name] ?? OutputReport(name: settings.loggedName, log: log)
-            state.reports[settings.name] = report
-            return report
+    /// Starts outputs, with names that differ from each other and from those of `kept`.
+    private func start(_ outputs: [OutputSettings], besides kept: [OutputWorker]) -> [OutputWorker] {
+        var taken: Set<String> = Set(kept.map(\.report.name))
+        return outputs.map { settings in
+            let name: String = settings.name(besides: taken)
+            taken.insert(name)
+            let report = state.withLock { state in
+                let report = state.reports[name] ?? OutputReport(name: name, log: log)
+                state.reports[name] = report
+                return report
+            }
+            return OutputWorker(settings, context, report)
         }
-        return OutputWorker(settings, context, report)
     }
 
     /// Cleans up retired workers and logs lost events, once a second. This needs its own thread, because a

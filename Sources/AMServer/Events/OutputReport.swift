@@ -35,10 +35,10 @@ final class OutputReport: Sendable {
     let counts = Mutex(EventRecorderStats.Output())
     /// The rate limit and the unlogged losses of each log message, keyed by its text.
     private let notices = Mutex<[String: Notice]>([:])
-    private let name: String
+    let name: String
     private let log: @Sendable (LogLine) -> Void
 
-    /// - Parameter name: The name of the output in the log.
+    /// - Parameter name: The name of the output in the log and in the metrics.
     init(name: String, log: @escaping @Sendable (LogLine) -> Void) {
         self.name = name
         self.log = log

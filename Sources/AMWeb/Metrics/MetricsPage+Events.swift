@@ -45,7 +45,7 @@ extension MetricCatalogue {
         "amserver_history_evicted_bytes_total",
         "Bytes of records that were deleted early because the history was full.")
 
-    /// By `event_type`, `output` and `result`. A webhook's `output` includes the path of its URL.
+    /// By `event_type`, `output` and `result`. An unnamed webhook's `output` has its host, and `#2` if that is taken.
     static let eventsRecorded = counter("alertmanager_events_recorded_total", "Events handed to an output.")
     static let eventBytes = counter(
         "alertmanager_event_recorder_bytes_written_total", "Bytes of the events that an output accepted.")
