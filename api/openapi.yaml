@@ -1380,7 +1380,7 @@ paths:
       x-right: reload
       responses:
         "200": {description: The new configuration is in force.}
-        "500": {description: Why the old configuration stays in force., content: {text/plain: {}}}
+        "500": {description: The old configuration stays in force. A caller with `read` is told why., content: {text/plain: {}}}
         default: {$ref: "#/components/responses/NotServed"}
 
   /metrics:

@@ -19,12 +19,14 @@ enum ManagementEndpoint {
         }
     }
 
-    /// POST /-/reload.
+    /// POST /-/reload. An error may quote the configuration, so only a caller who may read gets it.
     static func reload(_ call: inout EndpointCall) -> WebAction {
-        .reload(user: call.caller.name) { outcome in
+        let mayRead: Bool = call.caller.rights.contains(.read)
+        return .reload(user: call.caller.name) { outcome in
             switch outcome {
             case .done: Responses.empty(200)
-            case .failed(let text): Responses.error(500, "failed to reload config: " + text)
+            case .failed(let text):
+                Responses.error(500, "failed to reload config: " + (mayRead ? text : "see the server's log"))
             }
         }
     }

@@ -109,6 +109,16 @@ struct RouteAccessTests {
         #expect(scene.ask(alice, "GET", "/metrics").status == 200)
     }
 
+    @Test func `only a caller who may read is told why a reload has failed`() throws {
+        let rules = "grants: [{to: [anyone], can: [reload]}, {to: ['user:alice'], can: [read]}]"
+        var scene = try AccessScene(rules: rules)
+        scene.server.file = "route: {receiver: misspelled}"
+        let responses = [Person(), Person.basic("alice", "s3cret")].map { scene.ask($0, "POST", "/-/reload") }
+        #expect(responses.map(\.status) == [500, 500])
+        #expect(text(responses[0]) == "failed to reload config: see the server's log\n")
+        #expect(text(responses[1]).contains("misspelled"))
+    }
+
     @Test func `a user becomes the author, and a token keeps the posted one`() throws {
         for (person, author) in [
             (Person.proxied("dba", "db"), "dba"), (.basic("alice", "s3cret"), "alice"),
