@@ -34,10 +34,12 @@ package struct Secret: Sendable, Hashable {
             && !revealed.utf8.allSatisfy { (0x61...0x7A).contains($0) || $0 == 0x5F }
     }
 
-    /// Whether the name of a header or of a parameter says that its value is a secret.
+    /// Whether the name of a field, a header or a parameter says that its value is a secret.
     package static func isName(_ name: String) -> Bool {
         let name = name.lowercased()
-        return ["auth", "token", "key", "secret", "cookie", "pass", "signature"].contains {
+        // OAuth's `subject_token_type` and similar parameters only describe a token.
+        if name.hasSuffix("_type") { return false }
+        return ["auth", "token", "key", "secret", "cookie", "pass", "signature", "assertion"].contains {
             name.contains($0)
         }
             || ["sig", "sign", "code", "pwd"].contains(name)

@@ -36,6 +36,15 @@ import Testing
         #expect(run == .init(out: "same: old.yml and new.yml do the same with 49 made-up alerts\n"))
     }
 
+    @Test func `a change of a field with the name of a secret is reported, but not shown`() async {
+        func file(_ key: String) -> String {
+            Self.old.replacing("max_alerts: 5", with: "form: {api_key: \(key)}")
+        }
+        let machine = FakeMachine(files: ["old.yml": file("hush1"), "new.yml": file("hush2")])
+        let run = await machine.run(["config", "diff", "old.yml", "new.yml"])
+        #expect(run.code == 1 && run.out.contains("some differ") && !run.out.contains("hush"))
+    }
+
     @Test func `differences are shown by structure and by their effect on alerts`() async {
         let run = await Self.run([
             ("receiver: pager, ", "receiver: pager, group_wait: 10s, "), ("[0-9]+", "[0-9]*"),

@@ -184,6 +184,13 @@ extension Decoding {
 
     func addUnknownKey(_ name: String, at node: YAMLNode, in type: String) {
         let isAdvised = typeErrors.count < Self.maxSuggestedKeys
+        // In `{routing_key:KEY}`, the missing space makes the value a part of the key.
+        let key: Substring = name.prefix { $0 != ":" }
+        if name.utf8.count - key.utf8.count > Secret.minRedactedLength {
+            return addTypeError(
+                node, "field \(key):\(Secret.mask) not found in type \(type)",
+                advice: "put a space after the colon")
+        }
         addTypeError(
             node, "field \(name) not found in type \(type)",
             advice: isAdvised ? KeyAdvice(openSections).advice(for: name) : "")

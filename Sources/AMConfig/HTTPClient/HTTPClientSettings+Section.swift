@@ -254,25 +254,9 @@ extension OAuth2Settings {
         Field("claims", \.claims, .anyMap),
         Field("scopes", \.scopes, .list(.string)),
         Field("token_url", \.tokenURL, .lateURL),
-        Field("endpoint_params", \.endpointParameters, endpointParameters),
+        Field("endpoint_params", \.endpointParameters, .map(.string)),
         Field("tls_config", \.tls, TLSClientSettings.section.type.ofSecrets),
     ]
-
-    /// Parameters of a token request. Some grants have a password or a token among them, which are secrets.
-    private static let endpointParameters = FieldType.map(.string).printed { parameters in
-        .map(
-            parameters.reduce(into: [:]) { shown, parameter in
-                shown[parameter.key] = .text(isSecret(parameter.key) ? Secret.mask : parameter.value)
-            })
-    }
-
-    /// Whether a parameter of a token request must not be shown.
-    package static func isSecret(_ parameter: String) -> Bool {
-        let name = parameter.lowercased()
-        return ["password", "secret", "token", "assertion", "key"].contains { name.contains($0) }
-            // `token_type` and similar parameters describe a token, and are not secret.
-            && !name.hasSuffix("_type") && !name.hasSuffix("_url")
-    }
 
     fileprivate func checkCredentials(isWithBasicAuth: Bool) throws(ConfigError) {
         if isWithBasicAuth {

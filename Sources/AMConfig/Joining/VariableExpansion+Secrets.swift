@@ -1,21 +1,7 @@
 internal import AMText
 
-// Keeps the values of variables out of errors and of the printed configuration.
+// Keeps the values of variables out of errors.
 extension VariableExpansion {
-    private static let secretWords: Set<String> = [
-        "APIKEY", "CREDENTIALS", "KEY", "PASS", "PASSWORD", "SECRET", "TOKEN",
-    ]
-
-    /// The sorted values of the variables whose names end with a word such as `TOKEN`. They are redacted even
-    /// in settings that are not secrets.
-    var secrets: [Secret] {
-        let named = uses.filter { use in
-            Self.secretWords.contains(use.name.split(separator: "_").last?.uppercased() ?? "")
-        }
-        return Set(named.map(\.value)).filter { $0.utf8.count >= Secret.minRedactedLength }.sorted()
-            .map { Secret($0) }
-    }
-
     /// Redacts the values of variables in an error, and appends their names. A variable that is used in the
     /// wrong setting may be a secret.
     func hidden(in error: ConfigError) -> ConfigError {
@@ -68,23 +54,4 @@ extension VariableExpansion {
 
 extension SourceLocation {
     fileprivate var startOfLine: SourceLocation { SourceLocation(file: file, line: line, column: 1) }
-}
-
-extension YAMLOutput {
-    /// Returns the output with secrets redacted in all string values. Keys are not changed.
-    func hiding(_ redactor: SecretRedactor) -> YAMLOutput {
-        switch self {
-        case .null, .literal, .secret: self
-        case .text(let text): .text(redactor.hide(text))
-        case .list(let elements): .list(elements.map { $0.hiding(redactor) })
-        case .map(let pairs): .map(pairs.map { Pair(key: $0.key, value: $0.value.hiding(redactor)) })
-        case .fields(let entries):
-            .fields(
-                entries.map {
-                    Entry(
-                        key: $0.key, isFlow: $0.isFlow, hasFileVariant: $0.hasFileVariant,
-                        value: $0.value.hiding(redactor))
-                })
-        }
-    }
 }

@@ -14,6 +14,8 @@ struct VariableExpansion {
     private let variable: @Sendable (String) -> String?
     /// In the order of the files.
     private(set) var uses: [Use] = []
+    /// Each expanded value, with the mask in place of its variables.
+    private(set) var maskedTexts: [SourceLocation: String] = [:]
     /// The total size of the substituted values, in bytes.
     private var inserted = 0
     private var problems: [ConfigError.Part] = []
@@ -47,7 +49,9 @@ struct VariableExpansion {
     private mutating func expanded(_ node: YAMLNode) throws(ConfigError) -> String {
         var rest = Array(node.value.utf8)[...]
         var text: [UInt8] = []
+        var masked: [UInt8] = []
         while let byte = rest.first {
+            let (length, useCount) = (text.count, uses.count)
             if rest.starts(with: "$${".utf8) {
                 text += "${".utf8
                 rest = rest.dropFirst(3)
@@ -62,11 +66,13 @@ struct VariableExpansion {
                 text.append(byte)
                 rest = rest.dropFirst()
             }
+            if uses.count > useCount { masked += Secret.mask.utf8 } else { masked += text[length...] }
             guard text.count <= ConfigLimits.scalarBytes else {
                 throw ConfigError(
                     "with its variables the value is longer than \(ConfigLimits.scalarBytes) bytes", at: node)
             }
         }
+        if masked != text { maskedTexts[SourceLocation(node)] = String(decoding: masked, as: UTF8.self) }
         return String(decoding: text, as: UTF8.self)
     }
 

@@ -25,6 +25,9 @@ package struct Configuration<Integration: Sendable>: Sendable {
     @Indirect package private(set) var tracing: TracingSettings?
     /// The secrets in the file, for code that must hide them in its output.
     package let secrets: [Secret]
+    /// All that `printed` masks. Besides `secrets`, these are short variables, and the values of fields, headers
+    /// and URL parameters with the name of a secret. Some are too short to be searched for.
+    package let maskedValues: LazyValue<[Secret]>
     /// The parsed file with its source locations, which `review` needs to report problems.
     @Indirect var written: WrittenConfiguration
 

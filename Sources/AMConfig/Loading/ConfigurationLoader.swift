@@ -33,7 +33,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         do throws(ConfigError) {
             var problems: [ReviewFinding] = []
             let joined = try sources.document(&variables, problems: &problems)
-            var configuration = try load(joined, sources, hiding: variables.secrets)
+            var configuration = try load(
+                joined, sources, hiding: ConfidentialVariables(variables, in: joined))
             configuration.written.directoryProblems = problems
             return configuration
         } catch {
@@ -45,11 +46,12 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     /// Loads a configuration as a server's status prints it. Only the parts that affect routing are read, so
     /// the receivers have no integrations.
     package func loadRouting(shown bytes: [UInt8]) throws(ConfigError) -> Configuration<Integration> {
-        try load(try YAMLReader.read(bytes).routing, ConfigSources(bytes, directory: "."), hiding: [])
+        let routing: YAMLDocument = try YAMLReader.read(bytes).routing
+        return try load(routing, ConfigSources(bytes, directory: "."), hiding: ConfidentialVariables())
     }
 
     private func load(
-        _ joined: YAMLDocument, _ sources: ConfigSources, hiding secrets: [Secret]
+        _ joined: YAMLDocument, _ sources: ConfigSources, hiding variables: ConfidentialVariables
     ) throws(ConfigError) -> Configuration<Integration> {
         let added = AddedEntries(joined, sources)
         var decoding = Decoding(joined, environment: environment)
@@ -63,7 +65,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             }
             document.resolvePaths(in: sources.directory)
             let route = try route(of: document)
-            return try configuration(of: &document, route, sources, decoding, hiding: secrets)
+            return try configuration(of: &document, route, sources, decoding, hiding: variables)
         } catch {
             let located = ErrorLocation.found(of: error, in: decoding)
             throw RotationOwners(decoding.document).named(in: located).hiding(decoding.secrets)
@@ -94,7 +96,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
 
     private func configuration(
         of document: inout DocumentSettings, _ route: Route, _ sources: ConfigSources, _ decoding: Decoding,
-        hiding secrets: [Secret]
+        hiding variables: ConfidentialVariables
     ) throws(ConfigError) -> Configuration<Integration> {
         let intervals = (document.muteTimeIntervals + document.timeIntervals).map(\.interval)
         let schedules = document.schedules(intervals)
@@ -136,11 +138,16 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             settings: settings, receivers: receivers,
             usedReceivers: usedInOrder,
             templates: document.templates,
-            printed: LazyValue { [document] in printed(document, hiding: secrets) },
+            printed: LazyValue { [document] in printed(document, hiding: variables) },
             source: sources.content, warnings: decoding.warnings + unused.map(\.logLine),
             statusWarnings: unused.map(\.sentence),
             tracing: document.tracing.endpoint.isEmpty ? nil : document.tracing,
-            secrets: decoding.secrets + secrets,
+            secrets: decoding.secrets + variables.redactable,
+            maskedValues: LazyValue { [document, declared = decoding.secrets] in
+                var mask: PrintMask = PrintMask(variables)
+                eachPart(of: document) { _ = mask.masked($0, in: $1) }
+                return declared + variables.values + mask.named
+            },
             written: WrittenConfiguration(
                 document: document, locations: locations, sources: sources,
                 ownKeys: decoding.ownKeys,
@@ -158,25 +165,29 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             integrations: written.references(in: catalogue.building))
     }
 
-    /// Prints the document. Receivers make up most of a large document, so they are printed one at a time.
-    private func printed(_ document: DocumentSettings, hiding secrets: [Secret]) -> String {
-        let redactor = secrets.isEmpty ? nil : SecretRedactor(hiding: secrets.map(\.revealed))
-        func text(of part: YAMLOutput) -> String { YAMLEmitter.text(of: redactor.map(part.hiding) ?? part) }
+    private func printed(_ document: DocumentSettings, hiding variables: ConfidentialVariables) -> String {
+        var mask: PrintMask = PrintMask(variables)
+        var whole: String = ""
+        eachPart(of: document) { whole += YAMLEmitter.text(of: mask.masked($0, in: $1)) }
+        return whole
+    }
+
+    /// Prints the document in parts. Receivers make up most of a large document, so they are printed one at a
+    /// time.
+    private func eachPart(of document: DocumentSettings, _ visit: (YAMLOutput, SecretScope) -> Void) {
         var outline = document
         outline.receivers = Array(document.receivers.prefix(1))
         guard case .fields(let entries) = section.print(outline) else {
             preconditionFailure("A section is printed as its fields.")
         }
-        var whole = ""
         for entry in entries {
-            whole += text(of: .fields([entry]))
+            visit(.fields([entry]), .document)
             guard entry.key == "receivers", document.receivers.count > 1 else { continue }
             // List items are not indented below their key, so each further receiver can be printed as a
             // top-level list with one item, and appended.
             let receiver = ReceiverSettings.section(catalogue)
-            for each in document.receivers.dropFirst() { whole += text(of: .list([receiver.print(each)])) }
+            for each in document.receivers.dropFirst() { visit(.list([receiver.print(each)]), .receivers) }
         }
-        return whole
     }
 
     private static func collectReceivers(

@@ -51,7 +51,8 @@ package final class LoadedConfiguration: Sendable {
         size = configuration.source.count
         statusWarnings = problems.map(\.sentence) + configuration.statusWarnings
         labels = RouteLabels(of: settings.route, templates: resources.templates)
-        redactor = LazyValue { [secrets = configuration.secrets] in SecretRedactor(tracesOf: secrets) }
+        redactor = LazyValue { [masked = configuration.maskedValues] in SecretRedactor(tracesOf: masked.value)
+        }
         let wanted = receivers ?? Set(configuration.usedReceivers)
         var integrations = [IntegrationID: any Integration](minimumCapacity: wanted.count)
         var ackSources = AckSources()

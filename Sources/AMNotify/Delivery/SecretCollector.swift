@@ -153,7 +153,7 @@ extension HTTPClientOptions {
         case .credentials(_, let credentials): secrets += credentials.map { [$0] } ?? []
         case .oauth2(let tokens):
             if case .clientCredentials(let secret?) = tokens.grant { secrets.append(secret) }
-            texts += tokens.parameters.filter { OAuth2Settings.isSecret($0.name) }.map(\.value)
+            texts += tokens.parameters.filter { AMConfig.Secret.isName($0.name) }.map(\.value)
             texts += [tokens.tokenURL] + tokens.proxy.password
         }
         texts += proxy.password

@@ -251,7 +251,7 @@ struct ComparedConfiguration {
         self.templates = templates
         self.patterns = patterns
         settings = configuration.settings
-        secrets = configuration.secrets
+        secrets = configuration.maskedValues.value
         // Strip the longer path first, because one directory may be inside the other.
         let directories =
             ([FilePath.directory(of: path)]

@@ -41,7 +41,8 @@ struct VariableTests {
     @Test func `a quoted variable may be a number or a boolean, but stays text in a payload`() throws {
         let hook =
             "{url: 'http://127.0.0.1/', max_alerts: '${N}', send_resolved: '${NO}', payload: {id: '${N}'}}"
-        let original = try Self.receiver("webhook_configs: [\(hook)]").load().original
+        let written = try Self.receiver("webhook_configs: [\(hook)]").load().written
+        let original = YAMLEmitter.text(of: written.section.print(written.document))
         #expect(original.contains("max_alerts: 7"))
         #expect(original.contains("send_resolved: false"))
         #expect(original.contains(#"id: "7""#))
@@ -87,7 +88,7 @@ struct VariableTests {
         #expect(shown.contains("${X}"))
     }
 
-    @Test func `secret keys, and variables with the name of a secret, are hidden and not reported`() throws {
+    @Test func `variables in an integration are hidden and not reported`() throws {
         let files = Self.receiver(
             "pagerduty_configs: [{routing_key: '${X}', url: 'http://127.0.0.1/${PROXY_TOKEN}'}]",
             ["X": "hunter$MY_PASSWORD", "PROXY_TOKEN": "hunter3"])

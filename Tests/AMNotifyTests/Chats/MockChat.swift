@@ -68,7 +68,7 @@ final class MockChat: Sendable {
         context.machine.now = { [self] in state.withLock { $0.now } }
         let ending = await DeliveryAttempt.make(
             notification, by: integration, over: context,
-            hiding: LazyValue { [secrets = configuration.secrets] in SecretRedactor(tracesOf: secrets) })
+            hiding: LazyValue { [all = configuration.maskedValues] in SecretRedactor(tracesOf: all.value) })
         guard case .failed(let text, let retry, let reason) = ending.result else {
             return ending.unreached == nil ? "delivered" : "partial"
         }

@@ -104,7 +104,7 @@ import Testing
         context.mail = MailConnector(hostname: "h", zone: .utc) { _ in .success(EchoingMail()) }
         let ending = await DeliveryAttempt.make(
             OneAttempt.notification(ready.reference, isResolved: false), by: ready.integration, over: context,
-            hiding: LazyValue { [secrets = configuration.secrets] in SecretRedactor(tracesOf: secrets) })
+            hiding: LazyValue { [all = configuration.maskedValues] in SecretRedactor(tracesOf: all.value) })
         return logged.withLock { $0 } + ["\(ending.result)"]
     }
 
@@ -135,6 +135,38 @@ import Testing
         let known = IntegrationCatalogue.known.names
         #expect(faults == [])
         #expect(Set(known).subtracting(kinds) == [], "these kinds were not tried with an inline secret")
+    }
+
+    @Test func `a response shows no variable of the integration, and no value with a secret's name`()
+        async throws
+    {
+        let text = """
+            route: {receiver: r}
+            receivers:
+            - name: r
+              webhook_configs:
+              - url: http://127.0.0.1:1/
+                form: {login: '${PAT}', api_key: MARK-field, site: production}
+                http_config: {http_headers: {X-Auth: {values: [MARK-header]}}}
+              labels: {site: '${SITE}'}
+            """
+        let files = FileAccess(read: { _ in Array(text.utf8) }, glob: { _ in [] })
+        var additions = ConfigAdditions { $0 == "PAT" ? "MARK-variable" : "production" }
+        additions.expandsVariables = true
+        let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
+        let configuration = try ConfigurationLoader(catalogue: .known, environment: environment)
+            .load(path: "main.yml", adding: additions, files: files)
+        let context = IntegrationContext(
+            http: { .success(IncomingResponse(status: 400, body: Array(Self.echo($0).utf8))) },
+            readFile: { _ in .success([]) }, externalURL: "http://am", userAgent: "AM/1",
+            millisecondsLeft: { _ in 9_000 })
+        let notification = OneAttempt.notification(
+            configuration.receivers[0].integrations[0], isResolved: false)
+        let ending = await (try LoadedConfiguration(configuration, IntegrationResources(files: files)))
+            .deliver(notification, in: context)
+        let shown = "\(ending.result)"
+        #expect(shown.contains("api_key=<secret>&login=<secret>&site=production"), "\(shown)")
+        #expect(!shown.contains("MARK"))
     }
 
     @Test(arguments: clients.indices)

@@ -59,7 +59,7 @@ final class FailingServices: Sendable {
         init(_ entry: SampleEntry) throws {
             self.entry = entry
             configuration = try entry.load()
-            redactor = LazyValue { [secrets = configuration.secrets] in SecretRedactor(tracesOf: secrets) }
+            redactor = LazyValue { [all = configuration.maskedValues] in SecretRedactor(tracesOf: all.value) }
         }
 
         var description: String { "\(kept == nil ? "firing" : "resolved") to \(entry)" }

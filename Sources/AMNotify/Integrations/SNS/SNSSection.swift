@@ -99,7 +99,7 @@ extension SNSSection: IntegrationSection {
             Field("api_url", \.apiURL, .template),
             Field("sigv4", \.signing, Signing.section.type, print: .always),
             Field("topic_arn", \.topicARN, .template),
-            Field("phone_number", \.phoneNumber, .template),
+            Field("phone_number", \.phoneNumber, .template.hidingNumbers),
             Field("target_arn", \.targetARN, .template),
             Field("subject", \.subject, .template),
             Field("message", \.message, .template),
