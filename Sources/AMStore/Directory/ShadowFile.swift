@@ -38,9 +38,10 @@ package struct ShadowFile: Sendable {
 
     /// Replaces the file atomically and durably.
     package func write(_ result: ShadowResult) throws(FileFailure) {
+        var files = SnapshotFiles(directory: directory)
+        files.calls.create = { SystemCalls.createPrivate($0) }
         do throws(SnapshotFiles.Failure) {
-            _ = try SnapshotFiles(directory: directory).replace(
-                Self.name, with: ShadowResultCodec.encode(result))
+            _ = try files.replace(Self.name, with: ShadowResultCodec.encode(result))
         } catch {
             throw FileFailure(error.text)
         }

@@ -25,6 +25,9 @@ struct SystemCalls: Sendable {
         return Int(min(Double(blocks) * Double(volume.f_frsize), 1e18))
     }
 
+    /// As `create`, for a file with alerts in it: only its owner and its group can read a new one.
+    static func createPrivate(_ path: String) -> CInt { open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o640) }
+
     /// Opens a file with disposable content for writing. A file that another user left behind is recreated.
     /// The result is as for `create`.
     func createScratchFile(_ path: String) -> CInt {

@@ -27,6 +27,7 @@ final class Database {
 
     /// Opens a file for writing.
     convenience init(path: String, vfs: String? = nil, creates: Bool = true) throws(SQLiteFailure) {
+        if creates, path != ":memory:" { Self.createIfMissing(path) }
         let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX
         try self.init(path: path, name: path, flags: creates ? flags | SQLITE_OPEN_CREATE : flags, vfs: vfs)
     }
@@ -42,6 +43,15 @@ final class Database {
         setKeepsLogOnClose(true)
         // This keeps the index of the log in memory instead of in a file.
         try run("PRAGMA locking_mode = EXCLUSIVE")
+    }
+
+    /// Creates an empty file, because SQLite would create one that every user can read. SQLite gives the
+    /// write-ahead log and the other companion files the same mode. An error is left to SQLite, which meets it too.
+    private static func createIfMissing(_ path: String) {
+        // Never open an existing file here: closing it would release the locks of this process on it.
+        guard FileStatus.of(path) == nil, FileStatus.isMissing else { return }
+        let file: CInt = SystemCalls.createPrivate(path)
+        if file >= 0 { _ = Glibc.close(file) }
     }
 
     /// Converts a path to a URI, which SQLite requires for parameters.
