@@ -2,7 +2,7 @@
 
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
-import { API_OWN, postJson } from "../data/http.js";
+import { API_OWN, queryJson } from "../data/http.js";
 import { ownShifts } from "../data/own-shifts.js";
 import { calendar } from "../data/preferences.js";
 import { Query } from "../data/query.js";
@@ -72,7 +72,7 @@ export class ShiftPreview {
   /** @param {"preview" | "swap"} endpoint */
   constructor(endpoint) {
     this.#load = (/** @type {object} */ body) =>
-      postJson(`${API_OWN}/oncall/${endpoint}`, { ...body, dryRun: true });
+      queryJson(`${API_OWN}/oncall/${endpoint}`, { ...body, dryRun: true });
     this.#query = new Query(this.#load);
   }
 

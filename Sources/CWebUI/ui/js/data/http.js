@@ -4,7 +4,7 @@ import { withQuery } from "../model/address.js";
 import { SECOND } from "../text/duration.js";
 import { joinPresent } from "../text/words.js";
 import { readJson } from "./json.js";
-import { serverUrl } from "./navigation.js";
+import { isInForeignFrame, serverUrl } from "./navigation.js";
 
 export const API_V2 = "api/v2";
 export const API_OWN = "api/amserver/v1";
@@ -37,6 +37,17 @@ export class HttpError extends Error {
  * @param {RequestInit} [options]
  */
 export async function request(url, options) {
+  // Another site can fill in a form through its link, and disguise the button that sends it.
+  if (isInForeignFrame && options?.method)
+    throw new Error("Changes are not possible inside another site. Open this page in a new tab.");
+  return sendRequest(url, options);
+}
+
+/**
+ * @param {string} url
+ * @param {RequestInit} [options]
+ */
+async function sendRequest(url, options) {
   // The address of a wall board may contain a password, and `fetch` refuses URLs that inherit it.
   const response = await fetch(serverUrl + url, {
     redirect: "manual",
@@ -65,14 +76,18 @@ export const getJson = async (path, query = {}) => readJson(await request(withQu
  * @param {string} path
  * @param {object} body
  */
-export async function postJson(path, body) {
-  return readJson(
-    await request(path, {
-      method: "POST",
-      headers: { "Content-Type": "application/json" },
-      body: JSON.stringify(body),
-    }),
-  );
+export const postJson = async (path, body) => readJson(await request(path, jsonPost(body)));
+
+/**
+ * A POST that changes nothing, such as a preview.
+ * @param {string} path
+ * @param {object} body
+ */
+export const queryJson = async (path, body) => readJson(await sendRequest(path, jsonPost(body)));
+
+/** @param {object} body */
+function jsonPost(body) {
+  return { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
 }
 
 /**

@@ -17,6 +17,22 @@ export const addressEvents = new EventTarget();
 /** The URL of the server, as the browser reaches it. */
 export const serverUrl = new URL(".", location.origin + location.pathname).href;
 
+/** Whether a page of another origin shows this one in a frame, directly or through further frames. */
+export const isInForeignFrame = hasForeignParent(window);
+
+/**
+ * @param {Window} inner
+ * @returns {boolean}
+ */
+function hasForeignParent(inner) {
+  try {
+    return inner !== inner.parent && (inner.parent.origin !== inner.origin || hasForeignParent(inner.parent));
+  } catch {
+    // The browser lets nobody read the origin of a foreign page.
+    return true;
+  }
+}
+
 /** @param {string} link a fragment */
 export function navigate(link, { replace = false } = {}) {
   if (link === location.hash) return;

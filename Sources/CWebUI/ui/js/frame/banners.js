@@ -3,7 +3,7 @@
 import { icon, textButton } from "../components/controls.js";
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
-import { address } from "../data/navigation.js";
+import { address, isInForeignFrame, serverUrl } from "../data/navigation.js";
 import { calendar, settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
@@ -22,6 +22,7 @@ export function banners(onlyOutage) {
     "aside",
     { "aria-label": "Problems" },
     store.has("shadow") && shadowBanner(),
+    isInForeignFrame && (store.canWrite || store.canPage) && foreignFrameBanner(),
     outage
       ? outageBanner(outage)
       : [sessionBanner(), !onlyOutage && [failureBanners(), nodeBanners(), watchdogBanner()]],
@@ -30,11 +31,20 @@ export function banners(onlyOutage) {
 
 function shadowBanner() {
   return h(
-    "div.banner.shadow",
+    "div.banner.notice.shadow",
     icon("info"),
     h("strong", h("a", { href: "#/shadow" }, "This server is a shadow and sends nothing")),
     h("span.not-phone", "What it shows as notified was only pretended."),
     address.page !== "shadow" && h("a.link.not-phone", { href: "#/shadow" }, "Compare with the cluster"),
+  );
+}
+
+function foreignFrameBanner() {
+  return h(
+    "div.banner.notice",
+    icon("info"),
+    h("strong", "Changes are not possible inside another site"),
+    h("a.link", { href: serverUrl + location.hash, target: "_blank" }, "Open in a new tab"),
   );
 }
 

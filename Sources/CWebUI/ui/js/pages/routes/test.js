@@ -3,7 +3,7 @@
 import { copyText } from "../../actions/clipboard.js";
 import { labelled, textButton } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
-import { API_OWN, getJson, postJson } from "../../data/http.js";
+import { API_OWN, getJson, queryJson } from "../../data/http.js";
 import { address, changeQuery, serverUrl } from "../../data/navigation.js";
 import { calendar } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
@@ -25,7 +25,7 @@ const MOST_EXAMPLES = 15;
 export class RouteTest {
   /** @type {Query<{labels: Labels, at?: string}, TestResult>} */
   #query = new Query(async (body) => ({
-    ...(await postJson(`${API_OWN}/routes/test`, body)),
+    ...(await queryJson(`${API_OWN}/routes/test`, body)),
     onCall: store.has("oncall") ? await getJson(`${API_OWN}/oncall`, { start: body.at }) : [],
     rules: await getJson(`${API_OWN}/inhibitions`, { limit: 0 }),
   }));

@@ -5,7 +5,7 @@ import { textButton } from "../../components/controls.js";
 import { alertLines } from "../../components/line.js";
 import { alertsLink, severitySign } from "../../components/signs.js";
 import { now } from "../../data/clock.js";
-import { API_OWN, postJson } from "../../data/http.js";
+import { API_OWN, queryJson } from "../../data/http.js";
 import { settings, severityScale } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";
@@ -171,7 +171,7 @@ const unavailable = (reason) => [h("h2", "Preview"), h("p.soft", reason)];
 async function fetchPreview({ matchers }) {
   if (!store.has("preview")) return previewLocally(matchers, store);
   /** @type {ApiPreview} */
-  const preview = await postJson(`${API_OWN}/silences/preview`, {
+  const preview = await queryJson(`${API_OWN}/silences/preview`, {
     matchers: matchers.map(matcherToApi),
     limit: matchers.every(isRunnable) ? 0 : MOST_PREVIEWED,
     severityLabel: settings.severityLabel,
