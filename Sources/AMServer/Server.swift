@@ -81,7 +81,6 @@ final class Server: Sendable {
             throw StartFailure(listening: error, options)
         }
         for line in accessControl.startLines(addresses: addresses) { log(line) }
-        if options.corsOrigin == nil, options.accessFile.isEmpty { log(OriginRule.openWarning) }
         ackChannels?.update()
     }
 

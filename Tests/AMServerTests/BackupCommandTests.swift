@@ -28,7 +28,7 @@ import Testing
         if isRunning { node.server.stop() }
         #expect(outcome.code == 0)
         #expect(outcome.lines.first?.hasPrefix("backed up 1 alerts, 1 silences and the history") == true)
-        let again = try TestNode(Self.quiet, ["--web.cors.origin="], in: directory)
+        let again = try TestNode(Self.quiet, in: directory)
         defer { again.server.stop() }
         #expect(try await again.get("/api/v2/alerts").text.contains(#""state":"suppressed""#))
         #expect(try await again.get("/api/amserver/v1/history").text.contains("backed up"))

@@ -10,14 +10,8 @@ import Testing
     private static let plain = "route: {receiver: team}\nreceivers: [{name: team}]"
     private static let (karma, allowOrigin) = ("https://karma.example.org", "Access-Control-Allow-Origin")
 
-    private static func warnsAtStart(_ node: TestNode) -> Bool {
-        node.log.messages.contains { $0.hasPrefix("WARN \"Any web page") }
-    }
-
-    private static func post(on node: TestNode, from origin: String, _ body: String = "[]") async throws
-        -> Int
-    {
-        try await node.send("POST", "/api/v2/alerts", body, [.init("Origin", origin)]).status
+    private static func post(on node: TestNode, from origin: String) async throws -> Int {
+        try await node.send("POST", "/api/v2/alerts", "[]", [.init("Origin", origin)]).status
     }
 
     /// A change that needs no preflight.
@@ -26,7 +20,7 @@ import Testing
     }
 
     @Test func `behind a proxy that replaces Host, only what needs a preflight passes`() async throws {
-        let node = try TestNode(Self.plain, ["--web.cors.origin="])
+        let node = try TestNode(Self.plain)
         defer { node.server.stop() }
         let origin = HTTPFields.Field("Origin", "http://alerts.example.org:8080")
         for (type, status) in [
@@ -43,12 +37,12 @@ import Testing
         #expect(try await node.send("DELETE", unknown, "", [origin]).status == 404)
     }
 
-    @Test(arguments: ["", #"https://(karma|grafana)\.example\.org"#])
-    func `only origins that match as a whole may read and change`(pattern: String) async throws {
-        let node = try TestNode(Self.plain, ["--web.cors.origin=" + pattern])
+    @Test(arguments: [nil, "", "none", #"https://(karma|grafana)\.example\.org"#] as [String?])
+    func `only origins that match as a whole may read and change`(pattern: String?) async throws {
+        let node = try TestNode(Self.plain, pattern.map { ["--web.cors.origin=" + $0] } ?? [])
         defer { node.server.stop() }
         for origin in [Self.karma, Self.karma + ".test", Self.karma + ":8443", "null"] {
-            let allowed = origin == Self.karma && !pattern.isEmpty ? origin : nil
+            let allowed = origin == Self.karma && pattern?.contains("karma") == true ? origin : nil
             let asking: [HTTPFields.Field] = [
                 .init("Origin", origin), .init("Access-Control-Request-Method", "DELETE"),
                 .init("Access-Control-Request-Headers", "x-trace"),
@@ -61,10 +55,8 @@ import Testing
             }
             #expect(try await Self.reload(node, from: origin) == (allowed == nil ? 403 : 200))
         }
-        #expect(!Self.warnsAtStart(node))
         for _ in 0..<10 { _ = try await Self.reload(node, from: "null") }
         #expect(node.log.messages.count { $0.contains("Rejected a cross-origin request") } == 10)
-        #expect(try await !node.get("/api/v2/status").text.contains("has changed something"))
     }
 
     @Test func `senders, signed links and the own pages behind a proxy always pass`() async throws {
@@ -73,7 +65,7 @@ import Testing
         let flags = [
             "--web.external-url=http://alerts.example.org", "--web.ack-key-file=\(directory.path)/key",
         ]
-        let node = try TestNode(Self.plain, flags + ["--web.cors.origin="], in: directory)
+        let node = try TestNode(Self.plain, flags, in: directory)
         defer { node.server.stop() }
         #expect(try await node.send("POST", "/api/v2/alerts", "[]").status == 200)
         #expect(try await Self.reload(node, from: "http://alerts.example.org") == 200)
@@ -89,17 +81,5 @@ import Testing
         for (host, status) in [("listed", 200), ("matched", 200), ("other", 403)] {
             #expect(try await Self.post(on: node, from: "http://" + host) == status)
         }
-    }
-
-    @Test func `without the flag all may, and the status warns once one has changed something`() async throws
-    {
-        let node = try TestNode(Self.plain)
-        defer { node.server.stop() }
-        #expect(Self.warnsAtStart(node))
-        #expect(try await Self.post(on: node, from: Self.karma, "{") == 400)
-        let before = try await node.send("GET", "/api/v2/status", "", [.init("Origin", Self.karma)])
-        #expect(before.cors[Self.allowOrigin] == "*" && !before.text.contains(Self.karma))
-        #expect(try await Self.post(on: node, from: Self.karma) == 200)
-        #expect(try await node.get("/api/v2/status").text.contains(Self.karma))
     }
 }

@@ -14,7 +14,7 @@ import Testing
     @Test(.needsAmpleOpenFiles)
     func `an alert is notified, listed and silenced, and a stop is logged`() async throws {
         let receiver = try TestReceiver()
-        let node = try TestNode(TestNode.configuration(receiver), ["--web.cors.origin="])
+        let node = try TestNode(TestNode.configuration(receiver))
         let ready = try await node.get("/-/ready")
         let posted = try await node.post("Up", ",\"annotations\":{\"a\":\"b\"}")
         let listed = try await node.get("/api/v2/alerts").text

@@ -76,7 +76,11 @@ struct APIReplay {
         if check == "status" { return nil }
         for (header, value) in wanted?["headers"]?.object ?? [] where header != "allow" || check == "body" {
             let gotValue = got.headers[header]
-            if gotValue != value.string { return "header \(header): \(gotValue ?? "none"), not \(value)" }
+            // Since 0.34.2, Alertmanager allows no other origin by default.
+            let expected: String? = header.hasPrefix("access-control-") ? nil : value.string
+            if gotValue != expected {
+                return "header \(header): \(gotValue ?? "none"), not \(expected ?? "none")"
+            }
         }
         let json = try? JSONValue(parsing: bytes(got))
         switch check {

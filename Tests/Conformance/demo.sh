@@ -70,7 +70,7 @@ until_ready() {
 python3 "$root/examples/demo/receiver.py" "${ports[2]}" $once &
 receiver=$!
 children+=($receiver)
-"$amserver" --config.file="$folder/alertmanager.yml" --storage.path="$folder/data" --web.cors.origin= \
+"$amserver" --config.file="$folder/alertmanager.yml" --storage.path="$folder/data" \
     --web.listen-address="127.0.0.1:${ports[1]}" --cluster.listen-address= 2>"$folder/amserver.log" &
 children+=($!)
 until_ready "${ports[1]}" $! || fail "the server did not start"

@@ -148,10 +148,11 @@ class Scenario:
             yield from self.headers(want, headers, check)
             yield from self.body(want, body, check, request["target"])
 
-    @staticmethod
-    def headers(want, headers, check):
+    def headers(self, want, headers, check):
         for name, value in want["headers"].items():
             got = headers.get(name)
+            if name.startswith("access-control-") and not self.is_captured:
+                value = None
             if name == "allow" and check == "method-not-allowed":
                 if {v.strip() for v in (got or "").split(",")} == {v.strip() for v in value.split(",")}:
                     continue

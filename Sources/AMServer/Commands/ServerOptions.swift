@@ -242,8 +242,8 @@ extension ServerOptions {
             .value(
                 "web.cors.origin", \.corsOrigin,
                 help: """
-                    The other origins whose pages may call the API; empty: none. If you set neither this flag \
-                    nor --web.access-file, every origin may call the API. Alertmanager 0.33 refuses this flag.
+                    The other origins whose pages may call the API; by default none. Alertmanager 0.33 refuses \
+                    this flag.
                     """
             ) { text in
                 do throws(RegexpError) {

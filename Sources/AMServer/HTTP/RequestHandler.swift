@@ -9,7 +9,7 @@ import Glibc
 /// Connects the HTTP server to `WebApp`: checks access and limits, and performs the action that `WebApp`
 /// chooses for a request.
 final class RequestHandler: @unchecked Sendable {
-    // Safe: `metrics`, `limit` and `originWarnings` are accessed only under the lock.
+    // Safe: `metrics` and `limit` are accessed only under the lock.
 
     private let app: WebApp
     private let accessControl: WebAccessControl
@@ -21,9 +21,6 @@ final class RequestHandler: @unchecked Sendable {
     private let lock = ConditionLock()
     private var metrics = HTTPMetrics()
     private var limit: ConcurrencyLimit
-    /// A warning for the status, set when a web page of another origin changes something through the API. It
-    /// names the latest such origin. It is only set if no origin restriction is configured.
-    private var originWarnings: [String] = []
     private let queue: RequestQueue
     private let downloads = Downloads()
     private let publisher: LivePublisher
@@ -116,9 +113,6 @@ final class RequestHandler: @unchecked Sendable {
         for line in activeRequest.route.log { log(line) }
         let finish: @Sendable (HTTPResponse) -> Void = { [self] response in
             recordRejection(of: request, with: response)
-            if let origin = caller.uncheckedOrigin, response.status / 100 == 2 {
-                lock.inside { originWarnings = [OriginRule.warning(ofChangeBy: origin)] }
-            }
             var response = activeRequest.finished(security.marked(response), within: timeout)
             switch response.body {
             case .bytes: break
@@ -197,7 +191,6 @@ final class RequestHandler: @unchecked Sendable {
                 context.senderWarnings = lock.inside { [now = context.now.steady] in
                     metrics.rejectedPosts.warnings(at: now) + metrics.rejectedBodies.warnings(at: now)
                 }
-                context.senderWarnings += lock.inside { originWarnings }
                 context.configuration.warnings += accessControl.problems
                 use(context)
             }

@@ -5,7 +5,7 @@ internal import AMText
 /// The CORS policy for a request: what scripts on other web pages may do with the API.
 /// Source: rs/cors with Alertmanager's defaults.
 enum CrossOrigin: Sendable, Equatable {
-    /// There is neither an access file nor `--web.cors.origin`: every page may call the API, without credentials.
+    /// Every page may send the request, without credentials. Only signed links have this policy.
     case any
     /// The access file lists the request's origin. Its pages have the rights of the signed-in user.
     case listed(String)

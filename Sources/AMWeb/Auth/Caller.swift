@@ -14,10 +14,7 @@ package struct Caller: Sendable {
     package var silences = SilencePermission.standard
     /// Whether the caller has only the rights that an access file gives to `anyone`.
     var isAnonymous = false
-    var origin = CrossOrigin.any
-    /// The origin of the foreign web page that sent this request. It is set only if the request changes
-    /// something and the server does not restrict origins. The status then warns about it.
-    package var uncheckedOrigin: String?
+    var origin = CrossOrigin.refused
     /// The successful password check of this request, if any. A long-running request is authorised again
     /// later (`WebGate.stillAllows`), and this result saves running bcrypt again.
     var verifiedPasswords = BasicAuthCache()

@@ -1,15 +1,9 @@
 internal import AMBytes
-package import AMCore
+internal import AMCore
 package import AMText
 
 /// Which web pages may call the API through their visitors' browsers.
 package struct OriginRule: Sendable {
-    private static let advice = "Set --web.cors.origin to the origins that need the API, or to an empty value"
-
-    /// The warning for a server that has neither `--web.cors.origin` nor an access file.
-    package static let openWarning = LogLine(
-        .warn, "Any web page can create silences through its visitor's browser. " + advice)
-
     /// `--web.cors.origin`, or nil if it was not given.
     private let pattern: Regexp?
     /// The host and port of the external URL. The server's own pages are normally recognised by an `Origin`
@@ -21,15 +15,8 @@ package struct OriginRule: Sendable {
         externalHost = (try? GoURL(parsing: externalURL))?.host
     }
 
-    /// The warning in the status after a page of another origin has changed something through the open API.
-    package static func warning(ofChangeBy origin: String) -> String {
-        "A page of another origin, \(Quote.quote(Truncate.runes(origin, 200).text)), has changed something on "
-            + "this server, as any web page can. \(advice)."
-    }
-
     /// - Parameter listed: `origins` of the access file, or nil if there is no such file.
     func permission(of request: HTTPRequest, listed: Set<String>?) -> CrossOrigin {
-        if pattern == nil, listed == nil { return .any }
         guard let origin = request.headers["Origin"], !origin.isEmpty else { return .refused }
         if listed?.contains(origin) == true { return .listed(origin) }
         return pattern?.matchesWhole(origin) == true ? .matched(origin) : .refused

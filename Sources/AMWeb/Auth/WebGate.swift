@@ -34,7 +34,7 @@ package struct WebGate: Sendable {
         if access.isSigned { return .allowed(Caller(named: nil)) }
         let origin = origins.permission(of: request, listed: rules?.origins)
         if let cause = originRejection(of: request, needing: access) { return deny(403, cause, origin) }
-        guard let rules else { return decideByUsers(request, access, origin, passwords) }
+        guard let rules else { return decideByUsers(request, origin, passwords) }
         let identity: Identity
         switch access {
         case .open, .signed: identity = proxyUser(request, rules.proxy) ?? Identity()
@@ -91,15 +91,10 @@ package struct WebGate: Sendable {
     }
 
     private func decideByUsers(
-        _ request: HTTPRequest, _ access: Access, _ origin: CrossOrigin, _ passwords: BasicAuthCache
+        _ request: HTTPRequest, _ origin: CrossOrigin, _ passwords: BasicAuthCache
     ) -> Decision {
         var caller = Caller(named: request.user(in: userHeader))
         caller.origin = origin
-        if origin == .any, access.right != .read,
-            origins.isChangeFromElsewhere(request, needing: access.right)
-        {
-            caller.uncheckedOrigin = request.headers["Origin"] ?? "null"
-        }
         if security.users.isEmpty { return .allowed(caller) }
         switch basicUser(request, passwords) {
         case .known(let identity):

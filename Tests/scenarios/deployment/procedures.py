@@ -29,7 +29,7 @@ def switch(site: Site) -> None:
     site.await_settled(shadow)
     if site.size == 1:
         site.peers.append(shadow.address)
-    replace_program(site, amserver, "--web.cors.origin=")
+    replace_program(site, amserver)
     site.stop(site.nodes.pop())
 
 

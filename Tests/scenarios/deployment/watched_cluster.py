@@ -61,7 +61,7 @@ class WatchedCluster:
 
     def start(self, node: Node) -> None:
         self.machine.start(
-            *(node.name, node.web_port, node.program, "--config.file=alertmanager.yml", "--web.cors.origin="),
+            *(node.name, node.web_port, node.program, "--config.file=alertmanager.yml"),
             *(f"--storage.path={node.directory}", f"--web.listen-address=127.0.0.1:{node.web_port}"),
             *("--cluster.label=production", f"--cluster.peer-name={node.name}", *self.timers.flags),
             f"--cluster.listen-address={node.address}:{self.gossip_port}",

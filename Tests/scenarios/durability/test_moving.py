@@ -48,7 +48,7 @@ class Node:
         receivers = [{"name": "team", "webhook_configs": [{"url": self.receiver.url}]}]
         (self.directory / "server.log").unlink(missing_ok=True)
         configuration = {"route": route, "receivers": receivers}
-        self.server = self.start_server(configuration, ["--web.cors.origin="], folder=str(self.directory))
+        self.server = self.start_server(configuration, [], folder=str(self.directory))
         return self
 
     def stop(self):
