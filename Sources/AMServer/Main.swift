@@ -25,9 +25,10 @@ enum Program {
         }
         Signals.block()
         am_require_threads(true)
-        let flags = ServerOptions.flagSet(program: name, version: Version.text)
         do throws(FlagError) {
-            switch try flags.parse(Array(arguments.dropFirst()), readFile: argumentFile) {
+            let outcome = try ServerOptions.parse(
+                Array(arguments.dropFirst()), program: name, version: Version.text, readFile: argumentFile)
+            switch outcome {
             case .print(let text):
                 write(text, on: 1)
                 return 0

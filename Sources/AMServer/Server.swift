@@ -53,6 +53,9 @@ final class Server: Sendable {
             options, features, sink, zones, externalURL: external.url, ackBaseURL: ackBaseURL,
             started: started)
         var listener = try HTTPServerConfiguration(services, accessControl)
+        if let cluster, let webLock = WebLock(options, accessControl, listener.listen) {
+            cluster.protect(webLock, options.cluster, log: log)
+        }
 
         // Then start the engine. Notifications can be sent from here on.
         let engine = RunningEngine(services, inbox, journal, cluster, file, configuration)

@@ -125,6 +125,27 @@ import Testing
         #expect(String(decoding: start, as: UTF8.self) == "HTTP/1.1 200")
     }
 
+    @Test(arguments: [
+        ("127.0.0.1:0", true), ("127.8.9.10:0", true), ("localhost:0", true), (":0", false),
+        ("0.0.0.0:0", false), ("[::]:0", false),
+    ])
+    func `an address and an activated socket are local only on loopback`(text: String, isLocal: Bool) throws {
+        let socket = try ListeningSocket(ListenAddress(text))
+        defer { socket.close() }
+        #expect(HTTPServerConfiguration.Listen.address(text).isLocal == isLocal)
+        #expect(HTTPServerConfiguration.Listen.descriptor(socket.descriptor).isLocal == isLocal)
+    }
+
+    @Test func `the loopback of IPv6 and sockets without an IP address are local`() {
+        let unix: CInt = Self.unixSocket()
+        defer { close(unix) }
+        let listeners: [HTTPServerConfiguration.Listen] = [
+            .address("[::1]:9093"), .address("[::ffff:127.0.0.1]:9093"), .address("vsock://:9093"),
+            .descriptor(unix), .address("192.0.2.1:9093"), .address("[2001:db8::1]:9093"), .address("bad"),
+        ]
+        #expect(listeners.map(\.isLocal) == [true, true, true, true, false, false, false])
+    }
+
     private static func unixSocket() -> CInt { socket(AF_UNIX, CInt(SOCK_STREAM.rawValue), 0) }
 
     @Test func `activated sockets are used only by the process they are meant for`() {

@@ -138,8 +138,8 @@ final class TestNode: Sendable {
 
     /// The options of a command line.
     static func options(_ arguments: [String]) throws -> ServerOptions {
-        let flags = ServerOptions.flagSet(program: "amserver", version: "")
-        let outcome = try flags.parse(arguments, readFile: { path in .failure(FlagError(path)) })
+        let outcome = try ServerOptions.parse(
+            arguments, program: "amserver", version: "", readFile: { path in .failure(FlagError(path)) })
         switch outcome {
         case .run(let options, _): return options
         case .print(let text): throw FlagError(text)

@@ -22,9 +22,8 @@ final class GossipShared: Sendable {
     private let backlog: Backlog
     private let receiver = Mutex<Receiver?>(nil)
     private let lastNotices = Mutex<[String: UInt64]>([:])
-
-    /// The shortest time between two notices of the same kind, in nanoseconds.
-    private static let noticeInterval: UInt64 = 10_000_000_000
+    /// Why all peers are rejected, or nil if they are admitted.
+    private let rejection = Mutex<String?>(nil)
 
     init(_ settings: GossipTransportSettings) {
         self.settings = settings
@@ -43,8 +42,18 @@ final class GossipShared: Sendable {
 
     func deliver(_ event: GossipEvent) { receiver.withLock { $0 }?.deliver(event) }
 
-    /// Delivers a packet, or drops it if too many earlier packets are not handled yet.
+    func rejectPeers(reason: String) { rejection.withLock { $0 = reason } }
+
+    /// Returns whether a connection or a packet from this address may be read, and reports it if not.
+    func admits(_ sender: @autoclosure () -> String) -> Bool {
+        guard let reason = rejection.withLock({ $0 }) else { return true }
+        notice("rejected", everySeconds: 60, "rejected gossip from \(sender()), because \(reason)")
+        return false
+    }
+
+    /// Delivers a packet, or drops it if peers are rejected or too many earlier packets are not handled yet.
     func deliver(_ packet: [UInt8], from endpoint: Endpoint) {
+        guard admits(endpoint.description) else { return }
         guard backlog.admit(packet.count) else {
             tally.add(\.packetsDropped)
             return notice(
@@ -56,11 +65,13 @@ final class GossipShared: Sendable {
     /// Records that the receiver has handled the `count` oldest packets.
     func took(_ count: Int) { backlog.take(count) }
 
-    /// Reports something to the operator, at most once in ten seconds for each kind.
-    func notice(_ kind: String, isWarning: Bool = true, _ text: @autoclosure () -> String) {
+    /// Reports something to the operator, at most once in `everySeconds` for each kind.
+    func notice(
+        _ kind: String, isWarning: Bool = true, everySeconds: UInt64 = 10, _ text: @autoclosure () -> String
+    ) {
         let now = SystemClock.uptime()
         let isDue = lastNotices.withLock { lastNotices in
-            if let last = lastNotices[kind], now < last + Self.noticeInterval { return false }
+            if let last = lastNotices[kind], now < last + everySeconds * 1_000_000_000 { return false }
             lastNotices[kind] = now
             return true
         }

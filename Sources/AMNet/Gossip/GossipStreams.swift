@@ -29,6 +29,9 @@ final class GossipStreams {
     /// Starts to serve an accepted connection.
     /// - Throws: If the connection cannot be served. The caller must then close it.
     func accept(_ channel: any Channel) throws {
+        guard shared.admits(RemoteName.of(channel.remoteAddress)) else {
+            throw GossipTransportError("peers are rejected")
+        }
         if accepted.count >= shared.settings.limits.accepted { try closeLongestIdle() }
         let number = takeNumber()
         let stream = AcceptedStream(number, self)

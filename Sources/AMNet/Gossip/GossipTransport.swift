@@ -63,6 +63,15 @@ package final class GossipTransport: Sendable {
     /// The counters since startup.
     package var counts: GossipTransportCounts { shared.tally.now }
 
+    /// Whether only a peer with a certificate from a trusted CA can connect.
+    package var verifiesPeers: Bool {
+        (try? shared.settings.tls?.server().get())?.clientAuth == .requireAndVerifyClientCert
+    }
+
+    /// From now on, closes each incoming connection unread and drops each packet. Once a minute, a notice
+    /// names a sender and the reason.
+    package func rejectPeers(reason: String) { shared.rejectPeers(reason: reason) }
+
     /// Starts to receive. Call it once; after `stop` it does nothing.
     package func start(deliver: @escaping Deliver) {
         guard state.withLock({ if case .open = $0 { true } else { false } }) else { return }

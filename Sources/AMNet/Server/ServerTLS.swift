@@ -43,6 +43,11 @@ package struct ServerTLS: Sendable, Equatable {
             && !cipherSuites.contains { $0.hasSuffix("_CBC_SHA") }
     }
 
+    /// Whether a client must have a certificate.
+    package var requiresCertificate: Bool {
+        clientAuth == .requireAnyClientCert || clientAuth == .requireAndVerifyClientCert
+    }
+
     package init(certificate: [UInt8], key: [UInt8]) {
         self.certificate = certificate
         self.key = key

@@ -47,8 +47,7 @@ struct ServerTLSContext {
                     + "digitalSignature")
         }
         allowedSANs = settings.allowedSANs
-        requiresCertificate =
-            settings.clientAuth == .requireAnyClientCert || settings.clientAuth == .requireAndVerifyClientCert
+        requiresCertificate = settings.requiresCertificate
         switch settings.clientAuth {
         case .noClientCert, .requestClientCert, .requireAnyClientCert: verification = nil
         case .verifyClientCertIfGiven, .requireAndVerifyClientCert:

@@ -13,6 +13,7 @@ struct ClusterSetup {
     let connection: ClusterConnection
     /// The cluster settings for the engine.
     let settings: ClusterSettings
+    private let transport: GossipTransport
 
     /// Opens the sockets. Returns nil if the flags disable clustering.
     /// - Throws: `StartFailure` with Alertmanager's error message.
@@ -57,10 +58,28 @@ struct ClusterSetup {
                     ClusterConnection.Options(
                         advertised: advertised, resolveTimeout: options.resolveTimeout, usesTLS: tls != nil),
                     inbox, log: log),
-                settings: cluster)
+                settings: cluster, transport: transport)
         } catch {
             throw StartFailure("unable to initialize gossip mesh: \(error.text)")
         }
+    }
+
+    /// Keeps the cluster port from bypassing the lock of the web port. Call it before the connection starts.
+    ///
+    /// A server without a cluster flag is taken to be alone, and rejects all peers. Any other must admit
+    /// them, because a node that does not share its alerts loses their pages when it dies.
+    func protect(_ lock: WebLock, _ options: ClusterOptions, log: (LogLine) -> Void) {
+        guard options.hasFlag else {
+            return transport.rejectPeers(
+                reason: "\(lock.text), and no cluster flag is given. "
+                    + "To admit peers, set --cluster.listen-address=\(options.listenAddress)")
+        }
+        if transport.boundEndpoint.address.isLoopback || transport.verifiesPeers { return }
+        let message: String =
+            "Anybody who reaches the cluster port can read and change alerts and silences, although "
+            + "\(lock.text). Use mutual TLS: set --cluster.tls-config, with client_auth_type: "
+            + "RequireAndVerifyClientCert"
+        log(LogLine(.warn, message, component: "cluster", [LogField("address", options.listenAddress)]))
     }
 
     private static func checkIntervals(_ options: ClusterOptions) throws(StartFailure) {

@@ -64,6 +64,8 @@ struct ServerOptions {
 }
 
 struct ClusterOptions {
+    /// Whether the command line has a `--cluster.*` flag, even one with its default value.
+    var hasFlag: Bool = false
     var listenAddress = ""
     var advertiseAddress = ""
     var peerName = ""
@@ -109,6 +111,25 @@ extension ServerOptions {
         if program == DebianFlags.program { command.flags = DebianFlags.adapt(command.flags) }
         command.flags = command.flags.map { $0.recorded(in: \.flagValues) }
         return FlagSet(command, version: version, initial: ServerOptions())
+    }
+
+    /// Parses the arguments after the program's name.
+    static func parse(
+        _ arguments: [String], program: String, version: String,
+        readFile: @escaping (String) -> Result<[UInt8], FlagError>
+    ) throws(FlagError) -> FlagSet<ServerOptions>.Outcome {
+        // The options cannot tell a default from the same value on the command line. But the parser asks for
+        // a fallback only if a flag is not given.
+        var omitted: Set<String> = []
+        let outcome = try flagSet(program: program, version: version).parse(
+            arguments,
+            fallback: { name in
+                omitted.insert(name)
+                return nil
+            }, readFile: readFile)
+        guard case .run(var options, let command) = outcome else { return outcome }
+        options.cluster.hasFlag = clusterFlags.contains { !omitted.contains($0.name) }
+        return .run(options, command: command)
     }
 
     private typealias ServerFlag = Flag<ServerOptions>
@@ -299,7 +320,10 @@ extension ServerOptions {
         [
             .string(
                 "cluster.listen-address", \.cluster.listenAddress, default: "0.0.0.0:9094",
-                help: "The address to listen on for peers. An empty one turns clustering off."),
+                help: """
+                    The address to listen on for peers. An empty one turns clustering off. If the web port has \
+                    a login or is only on loopback, peers are rejected unless a cluster flag is given.
+                    """),
             .string(
                 "cluster.advertise-address", \.cluster.advertiseAddress,
                 help: "The IP address and port that peers connect to, if not those that are detected."),

@@ -89,6 +89,12 @@ final class WebAccessControl: @unchecked Sendable {
         }
     }
 
+    /// Whether the file has `basic_auth_users`.
+    var hasUsers: Bool { lock.inside { !gate.security.users.isEmpty } }
+
+    /// Whether a client without a certificate is rejected. While the TLS files are unreadable, all clients are.
+    var requiresClientCertificates: Bool { usesTLS && (try? tls().get())?.requiresCertificate != false }
+
     /// The log lines of a server that has begun to listen.
     func startLines(addresses: [String]) -> [LogLine] {
         let usesTLS = usesTLS

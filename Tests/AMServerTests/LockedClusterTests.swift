@@ -1,0 +1,142 @@
+import AMTesting
+import AMText
+import Testing
+
+@testable import AMServer
+
+/// The cluster port of a server whose web port keeps strangers out.
+@Suite(.exclusive, .timeLimit(.minutes(5))) struct LockedClusterTests {
+    private static let plain: String = "route: {receiver: a}\nreceivers: [{name: a}]"
+    private static let everywhere: String = "--web.listen-address=:0"
+    private static let users: String =
+        "basic_auth_users: {admin: $2b$04$Gs.krccO3bYnX7.M0Z0VkuapAGSC5GqEUaFjoRnQebHP3POz7ilj6}"
+
+    private static func tls(_ policy: String) -> String {
+        "tls_server_config: {cert_file: node.crt, key_file: node.key, client_auth_type: \(policy)}"
+    }
+
+    /// Starts a server. In the flags, `FILE` stands for a file with the given text.
+    /// - Parameter hasClusterFlag: With false, the flag that chooses a free cluster port does not count.
+    private static func start(
+        _ flags: [String], file: String = "", on address: String = "127.0.0.1:0", hasClusterFlag: Bool
+    ) throws -> TestNode {
+        let directory = TestDirectory()
+        directory.write("file.yml", file)
+        if file.contains("node.crt") {
+            _ = RunningProgram.output([
+                "openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                "-subj", "/CN=node", "-keyout", directory.path + "/node.key", "-out",
+                directory.path + "/node.crt",
+            ])
+        }
+        let given: [String] = flags.map {
+            $0.hasSuffix("FILE") ? String($0.dropLast(4)) + directory.path + "/file.yml" : $0
+        }
+        let cluster: [String] = ["--cluster.listen-address=\(address)", "--cluster.gossip-interval=20ms"]
+        return try TestNode(plain, cluster + given, in: directory) { $0.cluster.hasFlag = hasClusterFlag }
+    }
+
+    private static func cluster(of node: TestNode) async throws -> JSONValue {
+        try JSONValue(parsing: Array(try await node.get("/api/v2/status").text.utf8))["cluster"] ?? .null
+    }
+
+    /// Starts a node that tries to join the server.
+    private static func stranger(joining server: TestNode) async throws -> TestNode {
+        let address: String = try await cluster(of: server)["peers"]?[0]?["address"]?.string ?? ""
+        return try start(
+            ["--cluster.peer=\(address)", "--cluster.reconnect-interval=50ms"], hasClusterFlag: true)
+    }
+
+    private static func warnings(of node: TestNode) -> [String] {
+        node.log.messages.filter { $0.hasPrefix("WARN \"Anybody who reaches the cluster port") }
+    }
+
+    @Test func `each cluster flag counts, even with its default value, and no other does`() throws {
+        #expect(try !TestNode.options([]).cluster.hasFlag)
+        #expect(
+            try !TestNode.options(["--config.file=--cluster.peer", "--shadow.warm-up=1m"]).cluster.hasFlag)
+        for flag in [
+            "--cluster.listen-address=0.0.0.0:9094", "--cluster.peer-timeout=15s", "--cluster.label=",
+            "--cluster.share-alerts", "--no-cluster.share-alerts", "--cluster.peer=am-1:9094",
+        ] {
+            #expect(try TestNode.options([flag]).cluster.hasFlag, "\(flag)")
+        }
+    }
+
+    @Test func `without a cluster flag, a locked server shares nothing, stays ready and logs who tried`()
+        async throws
+    {
+        let server = try Self.start([], hasClusterFlag: false)
+        defer { server.server.stop() }
+        _ = try await server.silence("A", comment: "private")
+        let stranger = try await Self.stranger(joining: server)
+        defer { stranger.server.stop() }
+        _ = try await stranger.silence("B", comment: "foreign")
+        try await pollWhile {
+            try await stranger.metric("alertmanager_cluster_reconnections_failed_total") ?? 0 < 5
+        }
+        try await pollWhile { try await Self.cluster(of: server)["status"]?.string != "ready" }
+        #expect(try await Self.cluster(of: server)["peers"]?.array?.count == 1)
+        #expect(try await !server.get("/api/v2/silences").text.contains("foreign"))
+        #expect(try await !stranger.get("/api/v2/silences").text.contains("private"))
+        let lines: [String] = server.log.messages.filter { $0.hasPrefix("WARN") }
+        try #require(lines.count == 1, "\(lines)")
+        #expect(lines[0].contains("rejected gossip from 127.0.0.1:"))
+        #expect(lines[0].contains("To admit peers, set --cluster.listen-address="))
+    }
+
+    @Test(arguments: [(false, true), (true, false)])
+    func `a server with a cluster flag or an open web port admits peers`(isOpen: Bool, hasFlag: Bool)
+        async throws
+    {
+        let server = try Self.start(
+            ["--web.listen-address=127.0.0.1:0"] + (isOpen ? [Self.everywhere] : []), hasClusterFlag: hasFlag)
+        defer { server.server.stop() }
+        _ = try await server.silence("A", comment: "shared")
+        let peer = try await Self.stranger(joining: server)
+        defer { peer.server.stop() }
+        try await pollWhile { try await !peer.get("/api/v2/silences").text.contains("shared") }
+        #expect(Self.warnings(of: server).isEmpty)
+    }
+
+    @Test func `the warning about an open cluster port names the lock, and an open web port has none`() throws
+    {
+        let webFile: [String] = [Self.everywhere, "--web.config.file=FILE"]
+        let cases: [(flags: [String], file: String, lock: WebLock?)] = [
+            (webFile, Self.users, .users),
+            (webFile, Self.tls("RequireAndVerifyClientCert"), .clientCertificates),
+            (webFile, Self.tls("RequireAnyClientCert"), .clientCertificates),
+            (
+                [Self.everywhere, "--web.access-file=FILE"], "grants: [{to: [anyone], can: [send]}]",
+                .accessFile
+            ),
+            (["--web.listen-address=localhost:0", "--web.listen-address=127.0.0.2:0"], "", .loopback),
+            (["--web.listen-address=127.0.0.1:0", Self.everywhere], "", nil),
+            (webFile, "", nil),
+            (webFile, "basic_auth_users: {}\nhttp_server_config: {http2: false}", nil),
+            (webFile, Self.tls("NoClientCert"), nil),
+            (webFile, Self.tls("VerifyClientCertIfGiven"), nil),
+        ]
+        for (flags, file, lock) in cases {
+            let node = try Self.start(flags, file: file, on: "0.0.0.0:0", hasClusterFlag: true)
+            node.server.stop()
+            let named: [Bool] = Self.warnings(of: node).map {
+                $0.contains(lock?.text ?? "") && $0.contains("TLS")
+            }
+            #expect(named == (lock == nil ? [] : [true]), "\(flags) \(file)")
+        }
+    }
+
+    @Test(arguments: [
+        ("RequireAndVerifyClientCert", 0), ("VerifyClientCertIfGiven", 1), ("RequireAnyClientCert", 1),
+        ("NoClientCert", 1),
+    ])
+    func `only cluster TLS that verifies each peer ends the warning`(policy: String, count: Int) throws {
+        let node = try Self.start(
+            ["--cluster.tls-config=FILE"],
+            file: Self.tls(policy) + "\ntls_client_config: {ca_file: node.crt}",
+            on: "0.0.0.0:0", hasClusterFlag: true)
+        node.server.stop()
+        #expect(Self.warnings(of: node).count == count)
+    }
+}
