@@ -1,6 +1,6 @@
 # Commands for development. All targets that build install missing Debian packages first. `make help` prints this list.
 #
-#   make run                      release build, started on :9093 with examples/alertmanager.yml
+#   make run                      release build, started on 127.0.0.1:9093 with examples/alertmanager.yml
 #   make dev                      the same with the debug build, which is not optimized and builds sooner; also builds amtool
 #   make demo                     a Prometheus, a server and a receiver that are already connected
 #   make build                    debug build of everything
@@ -47,16 +47,17 @@ HOURS ?= 4
 COUNT ?= 1
 TARGET ?=
 SECONDS_ := $(if $(filter command line environment,$(origin SECONDS)),$(SECONDS),60)
-LISTEN ?= :9093
+LISTEN ?= 127.0.0.1:9093
 MINUTES ?= 10
 SCALE ?= 30
 ARGS ?=
 
 EXAMPLE_FLAGS = --config.file=examples/alertmanager.yml --storage.path=data/ --web.listen-address=$(LISTEN) \
-    $(if $(findstring --web.cors.origin,$(ARGS)),,--web.cors.origin=) $(ARGS)
+    $(if $(filter --cluster.% --no-cluster.%,$(ARGS)),,--cluster.listen-address=) $(ARGS)
 # A listen address without a host, or with an unspecified one, is none that a browser can open.
 BROWSER_ADDRESS = $(patsubst :%,localhost:%,$(patsubst 0.0.0.0:%,:%,$(patsubst [::]:%,:%,$(LISTEN))))
-WELCOME = printf '\nOpen http://%s/ in a browser.\nThe tutorial is %s\n\n' '$(BROWSER_ADDRESS)' docs/guides/getting-started.md
+LOOPBACK_HINT = $(if $(filter 127.%,$(LISTEN)),Only this machine can connect. To let others in$(COMMA) run: make $@ LISTEN=:9093\n)
+WELCOME = printf '\nOpen http://%s/ in a browser.\n$(LOOPBACK_HINT)The tutorial is %s\n\n' '$(BROWSER_ADDRESS)' docs/guides/getting-started.md
 
 # The scenarios test the release build, unless AMSERVER and AMTOOL name other programs.
 PROGRAMS := $(if $(and $(AMSERVER),$(AMTOOL)),,programs)

@@ -1,6 +1,7 @@
 """The targets of make in an ordinary login. These tests run the scripts in a copy."""
 
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -49,6 +50,25 @@ def make(clone, *arguments, **environment):
     command = ["prlimit", "--nofile=1024", "make", *arguments]
     environment = {"PATH": os.environ["PATH"], "HOME": str(clone.parent), "LANG": "C"} | environment
     return subprocess.run(command, cwd=clone, env=environment, capture_output=True, text=True, umask=0o077)
+
+
+@pytest.mark.parametrize("target", ["run", "dev"])
+def test_the_example_server_is_on_loopback_unless_told_otherwise(clone, target):
+    def started(*arguments):
+        result = make(clone, "--old-file=setup", target, *arguments)
+        assert result.returncode == 0, result.stderr
+        return result.stdout, re.findall(r"^flag (--\S*listen-address=.*)", result.stdout, re.MULTILINE)
+
+    for name in ("swift.sh", "setup.sh"):
+        write(clone / "scripts" / name, "#!/bin/sh\n", 0o755)
+    for directory in (".build-release/release", ".build-debug/debug"):
+        write(clone / directory / "amserver", "#!/bin/sh\nprintf 'flag %s\\n' \"$@\"\n", 0o755)
+    printed, flags = started()
+    assert flags == ["--web.listen-address=127.0.0.1:9093", "--cluster.listen-address="]
+    assert f"run: make {target} LISTEN=:9093\n" in printed
+    printed, flags = started("LISTEN=:9093", "ARGS=--cluster.listen-address=:9194")
+    assert flags == ["--web.listen-address=:9093", "--cluster.listen-address=:9194"]
+    assert "Only this machine" not in printed
 
 
 def test_more_swift_files_than_the_limit_are_linted_and_formatted(clone):
