@@ -82,6 +82,26 @@ spec:
           labels: {tenant: shop}
           annotations: {summary: This alert always fires. It belongs to the servers of shop.}
 ---
+# Only the tenant's own servers may join its cluster.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: alertmanager-shop-cluster-port, namespace: shop}
+spec:
+  podSelector: {matchLabels: {alertmanager: shop}}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector: {matchLabels: {alertmanager: shop}}
+      ports: [{port: 9094, protocol: TCP}, {port: 9094, protocol: UDP}]
+    # All other ports stay open. Policies add up, so delete this rule if another policy restricts these pods.
+    - ports:
+        # Listed alone, so that alerts also arrive with a network plugin that ignores endPort.
+        - {port: 9093, protocol: TCP}
+        - {port: 1, endPort: 9093, protocol: TCP}
+        - {port: 1, endPort: 9093, protocol: UDP}
+        - {port: 9095, endPort: 65535, protocol: TCP}
+        - {port: 9095, endPort: 65535, protocol: UDP}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: alertmanager-shop, namespace: shop}

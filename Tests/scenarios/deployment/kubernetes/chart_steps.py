@@ -68,6 +68,7 @@ def the_chart_alertmanager_gets_the_access_file(site: Site) -> None:
     site.check(targets=3)
     site.await_scrapes()
     assert site.request(site.pods()[0], "").status_code == 401
+    assert len(site.pods_under_network_policy()) == 3
 
 
 def the_chart_alertmanager_goes_back(site: Site) -> None:

@@ -153,6 +153,12 @@ class Site:
     def pods(self) -> list[Any]:
         return self.cluster.get("api/v1/namespaces/monitoring/pods")["items"]
 
+    def pods_under_network_policy(self) -> list[str]:
+        """The names of the pods that the one policy selects. Nothing enforces it here."""
+        [policy] = self.cluster.get("apis/networking.k8s.io/v1/networkpolicies")["items"]
+        wanted = policy["spec"]["podSelector"]["matchLabels"].items()
+        return [pod["metadata"]["name"] for pod in self.pods() if wanted <= pod["metadata"]["labels"].items()]
+
     def request(self, pod: Any, path: str, method: str = "GET", token: str = "", body: Any = None) -> Any:
         """Returns the response of a pod's server. The path is below its route prefix."""
         probe = pod["spec"]["containers"][0]["readinessProbe"]["httpGet"]

@@ -153,6 +153,8 @@ def the_token_and_the_access_file_keep_alerts_scrapes_and_reloads(site: Site) ->
         site.check(targets=3)
         site.await_scrapes()
     assert site.request(site.pods()[0], "-/reload", "POST").ok
+    site.run(ACCESS, 2)
+    assert len(site.pods_under_network_policy()) == 3
 
     original, site.prometheus_configuration = site.prometheus_configuration, without_token.copy
     assert "posts to https" in site.failure_of_check()
