@@ -59,6 +59,8 @@ def test_getting_started_leads_to_a_notification_and_an_acknowledged_page(reader
     reader.replacements |= {
         "http://127.0.0.1:5001": f"http://127.0.0.1:{port}",
         "$(mktemp -d)": "empty",
+        # The reader listens on a free port of loopback instead.
+        "--web.listen-address=127.0.0.1:9093": "",
         "group_wait: 5s": "group_wait: 0s",
         "group_interval: 10s": "group_interval: 1s",
         "after: 20s": "after: 1s",
@@ -70,7 +72,7 @@ def test_getting_started_leads_to_a_notification_and_an_acknowledged_page(reader
         for notification in re.split(r"\d\d:\d\d:\d\d", text):
             eventually(notification, lambda wanted=notification: wanted in machine.log("receiver"))
 
-    reader.start(shown("Start the server"), ALONE)
+    reader.start(shown("Start the server"))
     machine.start("receiver", port, *shown("Get a notification").replace("5001", str(port)).split())
     reader.sends_an_alert()
     awaits_printed(shown("Get a notification", ""))
@@ -78,7 +80,7 @@ def test_getting_started_leads_to_a_notification_and_an_acknowledged_page(reader
     reader.awaits("amtool alert explain instance=db2", "silenced by", "cleaning up")
     reader.stop()
 
-    reader.start(shown("Put two people on call"), ALONE)
+    reader.start(shown("Put two people on call"))
     shifts = reader.type(shown("Put two people on call", number=1))
     assert re.search("engineer-2 .* engineer-1", shifts), "the override changes no shift"
     reader.type(shown("Let a page escalate"))
@@ -141,6 +143,28 @@ def test_clustering_starts_three_nodes_that_notify(reader):
     eventually("the notification", lambda: reader.webhooks.paths_of("DiskFull") == {"/pager"})
 
 
+def test_clustering_with_tls_admits_only_the_nodes_that_have_the_key(reader):
+    machine, shown = reader.machine, partial(block, "clustering", "Protect the cluster port")
+    for directory in ("ours", "theirs"):
+        machine.write(f"{directory}/cluster-tls.yml", shown("yaml"))
+        reader.type(f"umask 022; cd {directory}\n{shown()}")
+    assert (machine.folder / "ours/cluster.key").stat().st_mode & 0o777 == 0o600
+    # The stranger trusts the cluster's certificate, which is no secret.
+    machine.write("theirs/cluster-tls.yml", shown("yaml").replace("ca_file: ", "ca_file: ../ours/"))
+    gossip = {name: f"127.0.0.1:{free_port()}" for name in ("am-1", "stranger", "am-2")}
+    for name, address in gossip.items():
+        reader.start(
+            f"amserver --cluster.tls-config={'theirs' if name == 'stranger' else 'ours'}/cluster-tls.yml",
+            *(f"--cluster.listen-address={address}", f"--cluster.peer={gossip['am-1']}"),
+            *(f"--cluster.peer-name={name}", f"--storage.path={name}", "--cluster.gossip-interval=20ms"),
+            name=name,
+            port=reader.port if name == "am-1" else free_port(),
+        )
+    eventually("the rejection", lambda: "rejected a gossip connection" in machine.log("am-1"))
+    reader.awaits("amtool -o extended cluster show", "ready", "am-1", "am-2")
+    assert "stranger" not in reader.type("amtool -o extended cluster show")
+
+
 def test_on_call_sets_up_a_rotation_that_texts_and_calls(reader, twilio):
     reader.replacements |= {
         "on-call.yml": "alertmanager.yml",
@@ -154,7 +178,8 @@ def test_on_call_sets_up_a_rotation_that_texts_and_calls(reader, twilio):
     reader.replacements |= {"after: 5m": "after: 1s", "route:\n": "route:\n  group_wait: 0s\n"}
     reader.configure(configuration + block("on-call", "Notice a dead Prometheus", "yaml"))
     key, server = block("on-call", "Set up a rotation").splitlines()
-    reader.type(key)
+    reader.type("umask 022\n" + key)
+    assert (reader.machine.folder / "ack.key").stat().st_mode & 0o777 == 0o600
     reader.start(server, ALONE)
     assert "engineer-2" in reader.type(block("on-call", "Take over a shift"))
     assert "engineer-1" in reader.type(block("on-call", "Take over a shift", number=1))
