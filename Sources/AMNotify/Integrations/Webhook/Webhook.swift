@@ -5,8 +5,8 @@ package import AMText
 
 /// Sends each notification to a URL, by default as a POST with JSON.
 ///
-/// A 2xx is a success, unless `success_pattern` says otherwise. 5xx and broken connections are retried,
-/// everything else fails at once. The URL is a secret, and is never printed.
+/// A 2xx is a success, unless `success_pattern` or `WebhookVerdict` says otherwise. 5xx and broken connections
+/// are retried, everything else fails at once. The URL is a secret, and is never printed.
 package struct Webhook: Integration {
     /// The URL, which is a template.
     package enum Address: Sendable {
@@ -39,10 +39,49 @@ package struct Webhook: Integration {
         self.client = client
     }
 
+    /// What an attempt keeps while it waits for the response.
+    private struct Request {
+        let sender: AttemptHTTPClient
+        let url: String
+        let body: [UInt8]
+        let headers: [HTTPFields.Field]
+        let contentType: String?
+    }
+
+    /// In a storm, thousands of attempts wait here, each with all locals of this function. So the large values
+    /// are in synchronous functions that are not inlined.
     /// Source: notify/webhook/webhook.go.
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
+        let secrets: Secrets = try await currentSecrets(context)
+        let request: Request = try makeRequest(notification, secrets, context)
+        let response: IncomingResponse = try await request.sender.response(
+            to: method, request.url, request.body, request.headers, as: request.contentType)
+        return try receipt(for: response, notification, context)
+    }
+
+    /// The settings that may be in files, which are read at each attempt.
+    private struct Secrets {
+        /// The content of `url_file`.
+        var url: String = ""
+        var signing: String?
+    }
+
+    @inline(never)
+    private func currentSecrets(_ context: IntegrationContext) async throws(DeliveryFailure) -> Secrets {
+        var secrets = Secrets()
+        if case .file(let path, _) = address {
+            secrets.url = try await SecretAddress.file(path).current(context, key: "url_file")
+        }
+        secrets.signing = try await signingKey?.current(context)
+        return secrets
+    }
+
+    @inline(never)
+    private func makeRequest(
+        _ notification: Notification, _ secrets: Secrets, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> Request {
         let message = MessageJSON(notification, maxAlerts: maxAlerts, externalURL: context.externalURL)
         let url: String
         let bytes: [UInt8]
@@ -54,40 +93,49 @@ package struct Webhook: Integration {
             var shown = notification
             shown.alerts = Array(message.alerts)
             let rendering = Rendering(shown, over: context)
-            url = try await destination(rendering, context)
+            url = try destination(rendering, fileContent: secrets.url)
             bytes = body?.bytes(rendering, warned) ?? message.bytes()
         }
-        let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
-            to: timeout, of: "webhook")
-        let headers = signingKey == nil ? [] : try await signature(of: bytes, notification, context)
-        let type = body.map(\.contentType) ?? WebhookBody.json
-        let response = try await sender.response(to: method, url, bytes, headers, as: type)
+        var headers: [HTTPFields.Field] = []
+        if let signing = secrets.signing {
+            guard let signature = WebhookSignature(secrets: signing) else {
+                throw DeliveryFailure(WebhookSignature.requirement, mayRetry: false)
+            }
+            headers = signature.headers(id: notification.uuid, body: bytes, over: context)
+        }
+        let sender = AttemptHTTPClient(notification, over: context, by: client)
+        return Request(
+            sender: sender.limited(to: timeout, of: "webhook"), url: url, body: bytes, headers: headers,
+            contentType: body.map(\.contentType) ?? WebhookBody.json)
+    }
+
+    @inline(never)
+    private func receipt(
+        for response: IncomingResponse, _ notification: Notification, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> Receipt {
         try StatusRule.check(response)
         if let successPattern {
             try WebhookVerdict.check(response, matches: successPattern)
-        } else if response.followsDroppedBody, warned.isFirst("redirect") {
+            return Receipt()
+        }
+        let rejection: WebhookVerdict.Rejection? = WebhookVerdict.rejection(in: response)
+        // A rejected resolution only gets a warning, because each node would repeat it at each flush.
+        if notification.isFiring, let failure = WebhookVerdict.failure(of: response, rejection) {
+            throw failure
+        }
+        if response.followsDroppedBody, warned.isFirst("redirect") {
             // Only warn, and do not fail: Google Apps Script reports success with such a redirect.
             context.log(
                 .warn,
                 "A redirect turned the request into a GET, which counts as a success; set success_pattern",
                 notification, notification.entryFields)
-        } else if let rejection = WebhookVerdict.rejection(in: response), warned.isFirst("success_pattern") {
+        } else if let rejection, warned.isFirst("success_pattern") {
             context.log(
                 .warn,
                 "A response that looks like an error counts as a success; set success_pattern",
-                notification, notification.entryFields + [LogField("response", rejection)])
+                notification, notification.entryFields + [LogField("response", rejection.text)])
         }
         return Receipt()
-    }
-
-    /// - Throws: An error if the secret's file cannot be read or does not contain a valid secret.
-    private func signature(
-        of body: [UInt8], _ notification: Notification, _ context: IntegrationContext
-    ) async throws(DeliveryFailure) -> [HTTPFields.Field] {
-        guard let signature = try await WebhookSignature(secrets: signingKey?.current(context) ?? "") else {
-            throw DeliveryFailure(WebhookSignature.requirement, mayRetry: false)
-        }
-        return signature.headers(id: notification.uuid, body: body, over: context)
     }
 
     private static func plainURL(of address: Address) -> String? {
@@ -96,16 +144,12 @@ package struct Webhook: Integration {
         return url.isEmpty ? nil : url
     }
 
-    private func destination(
-        _ rendering: Rendering, _ context: IntegrationContext
-    ) async throws(DeliveryFailure) -> String {
-        let template: MessageTemplate
-        switch address {
-        case .url(let given): template = given
-        case .file(let path, let set):
-            let text = try await SecretAddress.file(path).current(context, key: "url_file")
-            template = MessageTemplate(text, as: .text, in: set)
-        }
+    private func destination(_ rendering: Rendering, fileContent: String) throws(DeliveryFailure) -> String {
+        let template: MessageTemplate =
+            switch address {
+            case .url(let given): given
+            case .file(_, let set): MessageTemplate(fileContent, as: .text, in: set)
+            }
         var url: String
         do throws(DeliveryFailure) {
             url = try rendering.text(template.asSecret())

@@ -17,28 +17,61 @@ enum WebhookVerdict {
         throw failure
     }
 
-    /// Returns the error code and message of a body that looks like an error, and otherwise nil.
-    static func rejection(in response: IncomingResponse) -> String? {
+    /// What a body that looks like an error says.
+    struct Rejection {
+        /// The error code and message.
+        let text: String
+        /// False for a bare `code`, whose values for a success differ from service to service.
+        let isCertain: Bool
+    }
+
+    /// Returns the error of a 2xx response that leaves no doubt that the message was lost, and otherwise nil.
+    static func failure(of response: IncomingResponse, _ rejection: Rejection?) -> DeliveryFailure? {
+        let cause: String
+        if response.followsDroppedBody, isHTML(response) {
+            cause = "a redirect turned the request into a GET of an HTML page, as a sign-in page does"
+        } else if let rejection, rejection.isCertain {
+            cause = "the response with status code \(response.status) reports an error: \(rejection.text)"
+        } else {
+            return nil
+        }
+        return DeliveryFailure(cause + "; if that is a success, set success_pattern", mayRetry: false)
+    }
+
+    /// Returns nil unless the body looks like an error.
+    static func rejection(in response: IncomingResponse) -> Rejection? {
         let json = response.boundedJSON
-        let flag = ["ok", "success"].first { json[$0]?.bool != nil }
+        let flags: [String] = ["ok", "success"].filter { json[$0]?.bool != nil }
         let message = ["errmsg", "msg", "message", "description", "error"].lazy.compactMap {
             json[$0]?.string
         }
         .first
-        var facts: [String] = []
-        if let code = json["errcode"]?.code, !["", "0"].contains(code) {
-            facts = ["errcode " + code]
-        } else if let flag {
-            // If the body has `ok` or `success`, ignore `code`, whose values differ from service to service.
-            if json[flag]?.bool == false { facts = [flag + " is false"] }
-        } else if message != nil, let code = json["code"]?.code.flatMap({ Int($0) }), code != 0,
-            code / 100 != 2
-        {
-            facts = ["code \(code)"]
+        func quoting(_ fact: String, isCertain: Bool) -> Rejection {
+            // Drop long strings instead of truncating them: a truncated secret would escape redaction.
+            let parts: [String] = [fact, message ?? ""].filter {
+                (1...maxQuotationLength).contains($0.unicodeScalars.count)
+            }
+            return Rejection(text: parts.joined(separator: ": "), isCertain: isCertain)
         }
-        guard !facts.isEmpty else { return nil }
-        // Drop long strings instead of truncating them: a truncated secret would escape redaction.
-        return (facts + [message ?? ""]).filter { (1...maxQuotationLength).contains($0.unicodeScalars.count) }
-            .joined(separator: ": ")
+        if let code = json["errcode"]?.code, !code.isEmpty, Double(code).map(isSuccess) != true {
+            return quoting("errcode " + code, isCertain: true)
+        }
+        if let flag = flags.first(where: { json[$0]?.bool == false }) {
+            return quoting(flag + " is false", isCertain: true)
+        }
+        guard flags.isEmpty, message != nil, let code = json["code"]?.code.flatMap({ Int($0) }),
+            !isSuccess(Double(code))
+        else { return nil }
+        return quoting("code \(code)", isCertain: false)
+    }
+
+    private static func isSuccess(_ code: Double) -> Bool { code == 0 || (200..<300).contains(code) }
+
+    /// Also looks at the body, because small proxies omit the content type.
+    private static func isHTML(_ response: IncomingResponse) -> Bool {
+        let type: String = response.headers["Content-Type"]?.lowercased() ?? ""
+        let start: String = String(decoding: response.body.prefix(512), as: UTF8.self).trimmingWhiteSpace()
+        return ["text/html", "application/xhtml+xml"].contains { type.hasPrefix($0) }
+            || ["<!doctype html", "<html"].contains { start.lowercased().hasPrefix($0) }
     }
 }
