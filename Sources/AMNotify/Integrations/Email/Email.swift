@@ -6,7 +6,8 @@ internal import AMText
 /// Sends each notification as an email, over a connection of its own.
 ///
 /// Connection errors and rejections by the server are retried. Errors in a template or an address are not. If
-/// the server temporarily rejects (defers) only some recipients, the retries go only to them.
+/// the server temporarily rejects (defers) only some recipients, the retries go only to them. Only the
+/// addresses in `to` decide the outcome, and not the copies.
 /// Source: notify/email/email.go.
 package struct Email: Integration {
     /// How email clients join emails into threads.
@@ -36,22 +37,74 @@ package struct Email: Integration {
     /// How long the first attempt waits for the server's greeting, in milliseconds.
     private static let firstGreetingWait = 60_000
 
+    /// The rendered email of one attempt, and who still needs it.
+    private final class Draft {
+        let envelope: MailConversation.Envelope
+        /// The addresses in `to`.
+        let everybody: [String]
+        /// The parts of `Cc` and `Bcc` that are not addresses.
+        let invalidCopies: [MailCopies.Failure]
+        let progress: MailProgress
+
+        init(_ whole: MailConversation.Envelope, _ copies: MailCopies, _ progress: MailProgress) {
+            let everybody: [String] = (try? whole.recipients.get()) ?? []
+            let isFirst: Bool = !progress.hasReached(anyOf: everybody)
+            var envelope: MailConversation.Envelope = whole
+            envelope.recipients = whole.recipients.map(progress.waiting)
+            envelope.copies = isFirst ? copies.addresses(besides: everybody) : []
+            self.envelope = envelope
+            self.everybody = everybody
+            invalidCopies = isFirst ? copies.invalid : []
+            self.progress = progress
+        }
+
+        var needsSending: Bool {
+            !progress.hasReached(anyOf: everybody) || !progress.waiting(among: everybody).isEmpty
+        }
+    }
+
+    /// In a storm, thousands of attempts wait here, each with all locals of this function and of `send`. So the
+    /// large values are in functions that are not inlined.
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
-        var envelope = content(Rendering(notification, over: context), context)
-        let everybody = (try? envelope.recipients.get()) ?? []
-        let now = context.machine.now()
-        var progress = context.mail.unfinished.resume(notification, at: now)
-        envelope.recipients = envelope.recipients.map(progress.waiting)
+        let draft: Draft = makeDraft(notification, context)
         var session = Session()
-        if !progress.hasReached(anyOf: everybody) || !progress.waiting(among: everybody).isEmpty {
-            session = await send(envelope, notification, context)
+        if draft.needsSending { session = await send(draft.envelope, notification, context) }
+        if session.mayHaveFailedForCopies {
+            session = await sendWithoutCopies(draft, after: session, notification, context)
         }
+        return try receipt(for: session, draft, notification, context)
+    }
+
+    /// Some servers hang up after a bad address, or reject the whole message for it, as Amazon SES does.
+    @inline(never)
+    private func sendWithoutCopies(
+        _ draft: Draft, after failed: Session, _ notification: Notification, _ context: IntegrationContext
+    ) async -> Session {
+        var envelope: MailConversation.Envelope = draft.envelope
+        envelope.copies = []
+        var session: Session = await send(envelope, notification, context)
+        session.failedCopies = draft.envelope.copies.map {
+            MailCopies.Failure(address: $0, reason: failed.failure?.text ?? "")
+        }
+        return session
+    }
+
+    @inline(never)
+    private func receipt(
+        for session: Session, _ draft: Draft, _ notification: Notification, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> Receipt {
+        let everybody: [String] = draft.everybody
+        var progress: MailProgress = draft.progress
+        let now: Timestamp = progress.lastAttempt
         progress.reached.formUnion(session.accepted)
         guard progress.hasReached(anyOf: everybody) else {
             if let failure = session.failure { throw failure }
             return Receipt()
+        }
+        for copy in draft.invalidCopies + session.failedCopies {
+            context.reportRejectedRecipient(notification, copy.address, copy.reason)
         }
         for recipient in session.refused where !recipient.isDeferred {
             progress.refused[recipient.address] = recipient.reply
@@ -79,6 +132,8 @@ package struct Email: Integration {
         var accepted: [String] = []
         var refused: [MailConversation.RejectedRecipient] = []
         var failure: DeliveryFailure?
+        var failedCopies: [MailCopies.Failure] = []
+        var mayHaveFailedForCopies: Bool = false
 
         /// Why a recipient did not get the email.
         func reason(for address: String) -> String {
@@ -96,19 +151,31 @@ package struct Email: Integration {
         }
     }
 
+    @inline(never)
     private func send(
         _ envelope: MailConversation.Envelope, _ notification: Notification, _ context: IntegrationContext
     ) async -> Session {
-        let transport = await transport(notification, context)
-        let connection: any MailConnection
+        let transport: Indirect<EmailTransport> = await transport(notification, context)
         switch await context.mail.connect(server(notification, context)) {
-        case .success(let made): connection = made
-        case .failure(let failure):
-            if failure.kind == .setup { return Session(failure: failed(failure.text, failure.kind)) }
-            let step = isImplicitTLS ? "establish TLS connection to server" : "establish connection to server"
-            return Session(failure: failed("\(step): \(failure.text)", failure.kind))
+        case .success(let connection):
+            return await converse(envelope, over: connection, transport, notification, context)
+        case .failure(let failure): return unconnected(failure)
         }
-        var conversation = MailConversation(connection, transport)
+    }
+
+    @inline(never)
+    private func unconnected(_ failure: TransportFailure) -> Session {
+        if failure.kind == .setup { return Session(failure: failed(failure.text, failure.kind)) }
+        let step = isImplicitTLS ? "establish TLS connection to server" : "establish connection to server"
+        return Session(failure: failed("\(step): \(failure.text)", failure.kind))
+    }
+
+    @inline(never)
+    private func converse(
+        _ envelope: MailConversation.Envelope, over connection: any MailConnection,
+        _ transport: Indirect<EmailTransport>, _ notification: Notification, _ context: IntegrationContext
+    ) async -> Session {
+        var conversation = MailConversation(connection, transport.wrappedValue)
         var failure: DeliveryFailure?
         do throws(MailConversation.Failure) {
             if let complaint = try await conversation.deliver(envelope) {
@@ -120,11 +187,15 @@ package struct Email: Integration {
                 error.text, mayRetry: error.mayRetry,
                 reason: error.isTimeout ? .contextDeadlineExceeded : .other)
         }
-        return Session(accepted: conversation.accepted, refused: conversation.refused, failure: failure)
+        return Session(
+            accepted: conversation.accepted, refused: conversation.refused, failure: failure,
+            failedCopies: conversation.failedCopies,
+            mayHaveFailedForCopies: conversation.mayHaveFailedForCopies)
     }
 
     var needsSystemRoots: Bool { (requiresTLS || isImplicitTLS) && tls.ca == nil && !tls.insecureSkipVerify }
 
+    @inline(never)
     private func server(_ notification: Notification, _ context: IntegrationContext) -> MailServer {
         let left = context.millisecondsLeft(notification)
         var server = MailServer(
@@ -159,8 +230,9 @@ package struct Email: Integration {
         }
     }
 
+    @inline(never)
     private func transport(_ notification: Notification, _ context: IntegrationContext) async
-        -> EmailTransport
+        -> Indirect<EmailTransport>
     {
         let password = await read(password, without: .whiteSpace, context)
         let secret = await read(secret, without: .lineEnds, context)
@@ -176,16 +248,21 @@ package struct Email: Integration {
                 return fetched.mapError { TextFailure($0.text) }
             }
         }
-        return transport
+        return Indirect(wrappedValue: transport)
     }
 }
 
 extension Email {
     /// The sender, the recipients and the message. They are made before the client connects.
-    private func content(_ rendering: Rendering, _ context: IntegrationContext) -> MailConversation.Envelope {
-        MailConversation.Envelope(
+    @inline(never)
+    private func makeDraft(_ notification: Notification, _ context: IntegrationContext) -> Draft {
+        let rendering = Rendering(notification, over: context)
+        let written: [EmailMessage.Header] = renderedHeaders(rendering)
+        let envelope = MailConversation.Envelope(
             from: sender(rendering), recipients: recipients(rendering),
-            message: .success(message(rendering, context)))
+            message: .success(message(under: written.filter { $0.name != "Bcc" }, rendering, context)))
+        let progress: MailProgress = context.mail.unfinished.resume(notification, at: context.machine.now())
+        return Draft(envelope, MailCopies(written), progress)
     }
 
     private func sender(_ rendering: Rendering) -> Result<String, MailConversation.Failure> {
@@ -214,7 +291,7 @@ extension Email {
         }
     }
 
-    private func message(_ rendering: Rendering, _ context: IntegrationContext) -> [UInt8] {
+    private func renderedHeaders(_ rendering: Rendering) -> [EmailMessage.Header] {
         var written: [EmailMessage.Header] = []
         for header in headers {
             do throws(DeliveryFailure) {
@@ -225,14 +302,24 @@ extension Email {
                 if let value { written.append(.init(name: header.name, value: value)) }
             }
         }
+        return written
+    }
+
+    private func message(
+        under headers: [EmailMessage.Header], _ rendering: Rendering, _ context: IntegrationContext
+    ) -> [UInt8] {
+        var written: [EmailMessage.Header] = headers
         let now = context.machine.now()
         var plain = rendering.message(text, "text")
         var page = rendering.message(html, "html")
         if let subject = written.firstIndex(where: { $0.name == "Subject" }),
-            rendering.isBlank(written[subject].value + plain), rendering.isBlank(page, isHTML: true)
+            rendering.isBlank(written[subject].value)
         {
-            written[subject].value = rendering.plainTitle
-            (plain, page) = (rendering.fallbackText(for: text, error: nil), "")
+            let isAllBlank: Bool = rendering.isBlank(plain) && rendering.isBlank(page, isHTML: true)
+            // A constant empty subject is intended, for example for a gateway to SMS.
+            let isTemplate: Bool = section.headers["Subject"]?.containsBytes(of: "{{") == true
+            if isAllBlank || isTemplate { written[subject].value = rendering.plainTitle }
+            if isAllBlank { (plain, page) = (rendering.fallbackText(for: text, error: nil), "") }
         }
         let boundary = (0..<4).flatMap { _ in
             withUnsafeBytes(of: context.machine.randomSource(), Array.init)

@@ -20,6 +20,8 @@ struct MailConversation {
         var from: Result<String, Failure>
         var recipients: Result<[String], Failure>
         var message: Result<[UInt8], Failure>
+        /// Further recipients, which are added to the first transaction if the server accepts one of `recipients`.
+        var copies: [String] = []
     }
 
     private let connection: any MailConnection
@@ -30,6 +32,10 @@ struct MailConversation {
     private(set) var accepted: [String] = []
     /// The recipients that the server rejected, temporarily or permanently, with its last reply.
     private(set) var refused: [RejectedRecipient] = []
+    /// The copies that the server rejected, temporarily or permanently.
+    private(set) var failedCopies: [MailCopies.Failure] = []
+    /// Whether the session broke at a copy's address, or the server permanently rejected a message with copies.
+    private(set) var mayHaveFailedForCopies: Bool = false
     /// The server's last reply if it was an error, or nil. If the connection then breaks, this reply is added
     /// to the error message, because it probably gives the reason.
     private var lastRejection: MailReply?
@@ -132,26 +138,26 @@ struct MailConversation {
     /// transaction, because many servers limit a transaction to about 100 recipients.
     /// Source: RFC 5321 §3.3, §4.5.3.1.10.
     private mutating func transmit(_ envelope: Envelope) async throws(Failure) {
-        var recipients = envelope.recipients
+        var envelope = envelope
         while true {
-            try await transmit(envelope, to: recipients)
+            try await transact(envelope)
             let later = refused.filter(\.mayExceedRecipientLimit).map(\.address)
             if later.isEmpty { return }
-            recipients = .success(later)
+            envelope.recipients = .success(later)
+            envelope.copies = []
         }
     }
 
     /// Runs one SMTP transaction.
     /// - Throws: `Failure` if a command fails or the server accepts none of the recipients.
-    private mutating func transmit(
-        _ envelope: Envelope, to recipients: Result<[String], Failure>
-    ) async throws(Failure) {
+    private mutating func transact(_ envelope: Envelope) async throws(Failure) {
+        let recipients = envelope.recipients
         let from = try envelope.from.get()
         var mail = "MAIL FROM:<\(from)>"
         if offers["8BITMIME"] != nil { mail += " BODY=8BITMIME" }
         // The server may relay the email to one that lacks SMTPUTF8. So request it only if an address is not
         // ASCII.
-        let addresses = [from] + ((try? recipients.get()) ?? [])
+        let addresses = [from] + ((try? recipients.get()) ?? []) + envelope.copies
         let isPlain = addresses.allSatisfy { $0.utf8.allSatisfy { $0 < 0x80 } }
         if offers["SMTPUTF8"] != nil && !isPlain { mail += " SMTPUTF8" }
         try expect(try await command(mail, "send MAIL command"), 250, "send MAIL command")
@@ -173,8 +179,29 @@ struct MailConversation {
         if let first = rejections.first, taken.isEmpty {
             throw Failure(text: "send RCPT command: \(first.reply)", mayRetry: true)
         }
-        try await transmit(envelope.message)
+        try await add(copies: envelope.copies)
+        do throws(Failure) {
+            try await transmit(envelope.message)
+        } catch {
+            // After a temporary error, the copies go with the retry. Without a reply, the server may have the
+            // email. But 421 says that it has closed the connection, as it may after a bad address.
+            let code: Int = lastRejection?.code ?? 0
+            mayHaveFailedForCopies =
+                !envelope.copies.isEmpty && (code / 100 == 5 || code == 421 && !failedCopies.isEmpty)
+            throw error
+        }
         accepted += taken
+    }
+
+    private mutating func add(copies: [String]) async throws(Failure) {
+        mayHaveFailedForCopies = true
+        for address in copies {
+            let reply: MailReply = try await command("RCPT TO:<\(address)>", "send RCPT command")
+            if reply.code / 10 != 25 {
+                failedCopies.append(MailCopies.Failure(address: address, reason: Self.shown(reply)))
+            }
+        }
+        mayHaveFailedForCopies = false
     }
 
     private mutating func transmit(_ message: Result<[UInt8], Failure>) async throws(Failure) {
