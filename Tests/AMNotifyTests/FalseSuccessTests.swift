@@ -43,15 +43,35 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", "delivered", 1), (", success_pattern: Sign", "delivered", 0),
-        (", success_pattern: done", "failed", 0),
+        ("text/html; charset=utf-8", "<form>", true), ("", "\n<!DOCTYPE html><title>Sign in</title>", true),
+        ("application/json", #"{"ok":false}"#, true), ("application/json", #"{"rows":1}"#, false),
+        ("text/plain", "done", false), ("text/xml", "<result/>", false),
     ])
-    func `a webhook warns of it once, unless a pattern decides`(keys: String, ending: String, warnings: Int)
-        async throws
-    {
-        let attempts = try Attempts("webhook", "{url: 'http://h/'\(keys)}") { _ in .success(Self.signInPage) }
-        for _ in 1...2 { #expect(await (attempts.attempt() == "delivered") == (ending == "delivered")) }
-        #expect(attempts.lines.count == warnings)
+    func `a webhook fails if that redirect ends in HTML, and otherwise warns once`(
+        type: String, body: String, fails: Bool
+    ) async throws {
+        let attempts = try Attempts("webhook", "{url: 'http://h/'}") { _ in
+            var page = IncomingResponse(status: 200, body: Array(body.utf8))
+            if !type.isEmpty { page.headers.add("Content-Type", type) }
+            page.followsDroppedBody = true
+            return .success(page)
+        }
+        for _ in 1...2 {
+            let outcome: String = await attempts.attempt()
+            #expect(outcome.hasPrefix(fails ? "failed" : "delivered"))
+            #expect(outcome.hasSuffix("set success_pattern") == fails)
+        }
+        #expect(attempts.lines.count == (fails ? 0 : 1))
+        #expect(await attempts.attempt([Attempts.resolved]) == "delivered")
+    }
+
+    @Test(arguments: [("Sign", "delivered"), ("done", "failed")])
+    func `a pattern decides about a webhook's redirect`(pattern: String, ending: String) async throws {
+        let attempts = try Attempts("webhook", "{url: 'http://h/', success_pattern: \(pattern)}") { _ in
+            .success(Self.signInPage)
+        }
+        #expect(await attempts.attempt().hasPrefix(ending))
+        #expect(attempts.lines.isEmpty)
     }
 
     @Test(arguments: [(400, "clientError"), (403, "authError"), (429, "rateLimited"), (502, "serverError")])

@@ -33,9 +33,13 @@ struct YAMLReader: ~Copyable {
     }
 
     /// Parses the first document of a file.
-    /// - Parameter skipsEmpty: Whether to skip documents without content.
+    /// - Parameters:
+    ///   - skipsEmpty: Whether to skip documents without content.
+    ///   - mustBeLast: Whether anything after the document is an error.
     /// - Throws: Alertmanager's message for invalid YAML, or an error if the file exceeds `ConfigLimits`.
-    static func read(_ bytes: [UInt8], skipsEmpty: Bool = false) throws(ConfigError) -> YAMLDocument {
+    static func read(
+        _ bytes: [UInt8], skipsEmpty: Bool = false, mustBeLast: Bool = false
+    ) throws(ConfigError) -> YAMLDocument {
         guard bytes.count <= ConfigLimits.documentBytes else {
             throw .yaml("document is longer than \(ConfigLimits.documentBytes) bytes")
         }
@@ -52,6 +56,7 @@ struct YAMLReader: ~Copyable {
                 yaml_parser_set_input_string(reader.parser, start, max(buffer.count, 1))
                 do throws(ConfigError) {
                     try reader.readDocument(skipsEmpty: skipsEmpty)
+                    if mustBeLast { try reader.readEnd() }
                     return .success(YAMLDocument(nodes: reader.nodes))
                 } catch {
                     return .failure(error)
@@ -99,6 +104,13 @@ struct YAMLReader: ~Copyable {
             default: break
             }
         }
+    }
+
+    private func readEnd() throws(ConfigError) {
+        var event = yaml_event_t()
+        guard yaml_parser_parse(parser, &event) == 1 else { throw problem() }
+        defer { yaml_event_delete(&event) }
+        if event.type == YAML_DOCUMENT_START_EVENT { throw .yaml("found a second document") }
     }
 
     private mutating func scalar(_ event: yaml_event_t) throws(ConfigError) {

@@ -103,16 +103,20 @@ extension FieldType where Value == [String: YAMLValue] {
 extension YAMLValue {
     /// Parses the first document of a string as YAML 1.1. If a key is repeated, the last value wins.
     /// Source: yaml.v2 Unmarshal into an `interface {}`.
+    /// - Parameter mustBeWhole: Whether to return nil if the value lacks a part of the string: a comment, a
+    ///   repeated key, or text after the document.
     /// - Returns: The value, `.null` if there is no document, or nil if the string is not valid YAML.
-    package static func reading(_ text: String) -> YAMLValue? {
+    package static func reading(_ text: String, mustBeWhole: Bool = false) -> YAMLValue? {
         // Time zones and label names do not matter here.
         let environment = DecodingEnvironment(dialect: .utf8, zones: ZoneDatabase { _ in nil })
         do throws(ConfigError) {
-            let decoding = Decoding(try YAMLReader.read(Array(text.utf8)), environment: environment)
+            let document: YAMLDocument = try YAMLReader.read(Array(text.utf8), mustBeLast: mustBeWhole)
+            if mustBeWhole && document.omitsWords(of: text) { return nil }
+            let decoding = Decoding(document, environment: environment)
             var value = YAMLValue.null
             guard let root = decoding.document.root else { return value }
             _ = try decoding.decode(root, into: &value, as: .any)
-            return value
+            return mustBeWhole && !decoding.typeErrors.isEmpty ? nil : value
         } catch {
             return nil
         }
@@ -146,6 +150,21 @@ extension YAMLValue {
         case .float(let value): Self.text(of: value)
         case .list, .map: ""
         }
+    }
+}
+
+extension YAMLDocument {
+    /// Whether the parser took words of `source` for a comment (`#4711`), a tag (`!urgent`) or an unused anchor
+    /// (`&more`). libyaml does not report comments, but each one takes a `#` away from the scalars.
+    fileprivate func omitsWords(of source: String) -> Bool {
+        func omitted(_ mark: Unicode.Scalar) -> Int {
+            let byte: UInt8 = UInt8(ascii: mark)
+            let kept: Int = nodes.reduce(0) { sum, node in sum + node.value.utf8.count { $0 == byte } }
+            return source.utf8.count { $0 == byte } - kept
+        }
+        let usedAnchors: Set<Int32> = Set(nodes.filter { $0.kind == .alias }.flatMap(\.children))
+        return omitted("#") > 0 || omitted("&") > usedAnchors.count
+            || nodes.contains { !$0.tag.isEmpty && !$0.tag.hasPrefix(YAMLScalar.longPrefix) }
     }
 }
 

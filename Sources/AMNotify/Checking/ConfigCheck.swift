@@ -147,7 +147,6 @@ package struct ConfigCheck: Sendable {
             let check = TemplateCheck(set, isComplete: isComplete)
             let paths: [String] = texts.compactMap { $0?.path }
             findings += check.faultsWithSamples(of: configuration).map { Self.finding($0, among: paths) }
-            findings += PayloadCheck(set: set).findings(configuration)
             let resources = IntegrationResources(files: namedFiles, templates: set)
             findings += EscapingCheck(resources.cache).findings(configuration)
             findings += BlocksCheck(resources: resources, files: texts.compactMap { $0?.text }).findings(

@@ -22,6 +22,7 @@ package final class TemplateData: TemplateObject {
             TemplateField("routeLabelsRendered", json: nil),
         ], methods: methods)
 
+    private static let alertsIndex = 2
     private static let commonLabelsIndex = 5
     private static let commonAnnotationsIndex = 6
     private static let routeLabelsIndex = 7
@@ -54,6 +55,13 @@ package final class TemplateData: TemplateObject {
         subject.hasBareValues = hasBareValues
         return TemplateData(
             Array(fields.dropLast()), about: subject, routeLabelsAreRendered: true, common: common)
+    }
+
+    /// A copy with other `.Alerts`. Its status, common labels and summary still describe the whole group.
+    func listing(_ alerts: [NotifiedAlert], localZone: Zone) -> TemplateData {
+        var shown: [TemplateValue] = Array(fields.dropLast())
+        shown[Self.alertsIndex] = Self.list(alerts, GoLocation.local(localZone), subject.externalURL)
+        return TemplateData(shown, about: subject, routeLabelsAreRendered: true, common: common)
     }
 
     private static func list(_ alerts: [NotifiedAlert], _ local: GoLocation, _ externalURL: String)

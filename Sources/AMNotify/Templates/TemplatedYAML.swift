@@ -2,9 +2,7 @@ package import AMConfig
 package import AMText
 
 /// A free-form part of a configuration (`payload`, `details`, `fields`) whose strings are templates, compiled
-/// when the configuration is loaded. Rendered output is parsed as YAML: `12` becomes a number, and `{a: b}` a
-/// map. Output that parses as a string is kept verbatim, except that a JSON string is unquoted: `"12"`
-/// becomes the string 12.
+/// when the configuration is loaded. `OutputReading` converts their output to values.
 /// Source: template/template.go DeepCopyWithTemplate.
 package struct TemplatedYAML: Sendable {
     private indirect enum Part: Sendable {
@@ -14,9 +12,6 @@ package struct TemplatedYAML: Sendable {
         case list([Part])
         case map([(key: MessageTemplate, value: Part)])
     }
-
-    /// Converts rendered output to a value. The other arguments are its template and its path.
-    typealias Reading = (String, MessageTemplate, ConfigPath) -> JSONValue
 
     private let root: Part
 
@@ -29,16 +24,14 @@ package struct TemplatedYAML: Sendable {
     /// Maps are sorted by key in byte order.
     /// - Throws: `DeliveryFailure` with the error message of a template. It is not retryable.
     package func rendered(_ rendering: Rendering) throws(DeliveryFailure) -> JSONValue {
-        try rendered(reading: Self.read, rendering.text)
+        try rendered(reading: .lossless, rendering.text)
     }
 
     /// Renders each template with `render`, and converts its output with `reading`.
     func rendered(
-        reading: (String) -> JSONValue, _ render: (MessageTemplate) throws(DeliveryFailure) -> String
+        reading: OutputReading, _ render: (MessageTemplate) throws(DeliveryFailure) -> String
     ) throws(DeliveryFailure) -> JSONValue {
-        try Self.rendered(root, at: ConfigPath(), { text, _, _ in reading(text) }) {
-            (template) throws(DeliveryFailure) in .text(try render(template))
-        }
+        try Self.rendered(root, reading) { (template) throws(DeliveryFailure) in .text(try render(template)) }
     }
 
     /// Renders an optional field. If one of its templates fails, reports the error under `field` and returns
@@ -54,8 +47,8 @@ package struct TemplatedYAML: Sendable {
 
     /// Renders a value that is the whole message. If a template fails, the fallback text (`PlainMessage`)
     /// replaces its output.
-    func message(_ rendering: Rendering, _ field: String, reading: Reading) -> JSONValue {
-        Self.rendered(root, at: ConfigPath(), reading) { template in
+    func message(_ rendering: Rendering, _ field: String, reading: OutputReading) -> JSONValue {
+        Self.rendered(root, reading) { template in
             do throws(DeliveryFailure) {
                 return .text(try rendering.text(template))
             } catch {
@@ -67,7 +60,7 @@ package struct TemplatedYAML: Sendable {
 
     /// The result of a template.
     private enum Output {
-        /// Output that is parsed as YAML.
+        /// Output that may be parsed.
         case text(String)
         /// The fallback text for a failed template, which is not parsed.
         case facts(String)
@@ -88,60 +81,55 @@ package struct TemplatedYAML: Sendable {
     }
 
     private static func rendered<Failure: Error>(
-        _ part: Part, at path: ConfigPath, _ reading: Reading,
+        _ part: Part, _ reading: OutputReading,
         _ output: (MessageTemplate) throws(Failure) -> Output
     ) throws(Failure) -> JSONValue {
         switch part {
-        case .value(let value): return json(value)
+        case .value(let value): return JSONValue(value)
         case .template(let template):
             switch try output(template) {
-            case .text(let text): return reading(text, template, path)
+            case .text(let text): return reading.value(of: text, from: template)
             case .facts(let text): return .string(text)
             }
         case .list(let parts):
             var values: [JSONValue] = []
-            for part in parts {
-                values.append(try rendered(part, at: path.index(values.count), reading, output))
-            }
+            for part in parts { values.append(try rendered(part, reading, output)) }
             return .array(values)
         case .map(let pairs):
             var members: [(String, JSONValue)] = []
             for (key, value) in pairs {
                 var name = key.source
                 if case .text(let text) = try output(key) { name = text }
-                members.append((name, try rendered(value, at: path.key(key.source), reading, output)))
+                members.append((name, try rendered(value, reading, output)))
             }
-            return object(members)
+            return JSONValue.goMap(members)
         }
     }
+}
 
-    /// Parses rendered output as YAML.
-    static func read(_ text: String) -> JSONValue {
-        guard let value = YAMLValue.reading(text) else { return .string(text) }
-        if case .text = value, (try? JSONValue(parsing: Array(text.utf8))) == nil { return .string(text) }
-        return json(value)
-    }
-
-    private static func json(_ value: YAMLValue) -> JSONValue {
-        switch value {
-        case .null: .null
-        case .bool(let value): .bool(value)
-        case .int(let value): .number(String(value))
-        case .uint(let value): .number(String(value))
-        case .float(let value): number(value)
-        case .text(let text): .string(text)
-        case .list(let values): .array(values.map(json))
-        case .map(let pairs):
-            object(
-                pairs.compactMap { pair in
-                    guard case .text(let key) = pair.key else { return nil }
-                    return (key, json(pair.value))
-                })
-        }
+extension JSONValue {
+    /// Keys of maps that are not strings are left out.
+    init(_ value: YAMLValue) {
+        self =
+            switch value {
+            case .null: .null
+            case .bool(let value): .bool(value)
+            case .int(let value): .number(String(value))
+            case .uint(let value): .number(String(value))
+            case .float(let value): Self.float(value)
+            case .text(let text): .string(text)
+            case .list(let values): .array(values.map { JSONValue($0) })
+            case .map(let pairs):
+                Self.goMap(
+                    pairs.compactMap { pair in
+                        guard case .text(let key) = pair.key else { return nil }
+                        return (key, JSONValue(pair.value))
+                    })
+            }
     }
 
     /// JSON has no infinity, which becomes a string.
-    private static func number(_ value: Double) -> JSONValue {
+    private static func float(_ value: Double) -> JSONValue {
         guard value.isFinite else { return .string(GoNumber.format(value)) }
         var out: [UInt8] = []
         JSONWriter.number(value, to: &out)
@@ -149,7 +137,7 @@ package struct TemplatedYAML: Sendable {
     }
 
     /// An object as Go writes a map: sorted by key; of a repeated key the last one counts.
-    private static func object(_ members: [(String, JSONValue)]) -> JSONValue {
+    static func goMap(_ members: [(String, JSONValue)]) -> JSONValue {
         var kept: [(String, JSONValue)] = []
         for (_, member) in members.enumerated().sorted(by: { a, b in
             a.element.0.utf8.elementsEqual(b.element.0.utf8)

@@ -89,10 +89,6 @@ extension ReplayCase {
 
     private func logFaults() -> [String] {
         var logged = logs.filter { $0.level >= .info }.map(Self.shown)
-        if ["webhook/payload-map", "webhook/payload-scalars"].contains(name) {
-            // A deliberate difference: AMServer warns of the strings that these cases send as other values.
-            logged.removeAll { $0["msg"]?.hasSuffix("set payload_as_text") == true }
-        }
         var expected = (json["outcome"]?["logs"]?.array ?? []).map { line in
             var shown: Line = [:]
             for (key, value) in line.object ?? [] where key != "duration" {

@@ -26,8 +26,9 @@ struct ReplayCase {
     private static let start = Now(wall: ReplayTokens.start, steady: SteadyTime(nanoseconds: 1_000_000_000))
 
     /// Loads a case from its path below `notify`.
+    /// - Parameter edit: Changes the case's configuration.
     /// - Throws: `ConfigError` if this build cannot load the configuration.
-    init(_ file: String) throws {
+    init(_ file: String, edit: (String) -> String = { $0 }) throws {
         name = String(file.dropLast(".json".count))
         json = try VectorFile.json("notify/" + file)
         now = Self.start
@@ -45,7 +46,7 @@ struct ReplayCase {
         let loader = ConfigurationLoader(
             catalogue: .known,
             environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
-        let text = ReplayTokens.filled(json["config"]?.string ?? "")
+        let text = edit(ReplayTokens.filled(json["config"]?.string ?? ""))
         let configuration = try loader.load(Array(text.utf8), directory: ReplayTokens.directory)
         for receiver in configuration.receivers {
             for ready in try receiver.build(IntegrationResources(files: network.files)) {

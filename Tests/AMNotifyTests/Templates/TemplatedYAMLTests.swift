@@ -1,23 +1,16 @@
+import AMBytes
 import AMConfig
+import AMCore
 import AMNotify
-import AMTesting
 import AMText
 import Testing
 
-/// Free-form values: templates whose results are read as YAML.
+/// Free-form values: templates whose results may be read as JSON or YAML.
 @Suite struct TemplatedYAMLTests {
     private static let resources = IntegrationResources(
         files: FileAccess(
             read: { path throws(FileAccess.Failure) in throw FileAccess.Failure("open \(path)") },
             glob: { _ in [] }))
-
-    /// The `payload` in the configuration of a captured case.
-    private func payload(_ name: String) throws -> (value: YAMLValue, json: JSONValue) {
-        let json = try VectorFile.json("notify/webhook/\(name).json")
-        let config = YAMLValue.reading(json["config"]?.string ?? "")
-        let hook = config?["receivers"]?.first?["webhook_configs"]?.first
-        return (hook?["payload"] ?? .null, json)
-    }
 
     private func rendered(_ value: YAMLValue) throws -> String {
         let result = try TemplatedYAML(value, Self.resources).rendered(NotificationFixture().rendering())
@@ -26,10 +19,65 @@ import Testing
         return String(decoding: out, as: UTF8.self)
     }
 
-    @Test func `captured scalars are read as in Alertmanager`() throws {
-        let (value, json) = try payload("payload-scalars")
-        let wanted = json["delta_0_35"]?["bodies"]?["1"]?.string ?? "none"
-        #expect(try rendered(value) + "\n" == wanted)
+    /// A setting that prints `output`, and has one line or several.
+    private static func setting(printing output: String, hasSeveralLines: Bool = false) -> YAMLValue {
+        .text((hasSeveralLines ? "{{/* a list */ -}}\n" : "") + "{{ \(Quote.quote(output)) }}")
+    }
+
+    @Test(
+        arguments: [
+            "#db-incidents", "## Disk full", "[FIRING:2] DiskFull", "{a: b} and more", "[a]\n[b]",
+            "+12125550101",
+            "007", "0x1F", "12e4567", "no", "~", "12 # c", "'quoted'", "---", "- Job failed: build #4711",
+            "{host: db1, host: db2}", "- a: 1\n  a: 2", "host: db1\nhost: db2", "a: b\n---\nc: d",
+            "# Heading\nhost: db1", "host: db1\n404: 17 requests", "- !urgent call", "- &more text", "[1, x",
+        ], [false, true])
+    func `output of which YAML would drop or change a part stays text`(output: String, hasSeveralLines: Bool)
+        throws
+    {
+        let json: String = try rendered(Self.setting(printing: output, hasSeveralLines: hasSeveralLines))
+        #expect(try JSONValue(parsing: Array(json.utf8)) == .string(output))
+    }
+
+    @Test(
+        arguments: [
+            ("97.50", "97.50"), ("12345678901234567890123", "12345678901234567890123"), (" \n", "null"),
+            (
+                #"{"b": [{"d": 1.10, "c": "no. #1"}], "a": null}"#,
+                #"{"a":null,"b":[{"c":"no. #1","d":1.10}]}"#
+            ),
+            ("true", "true"), ("\n- a\n- b: 2\n", #"["a",{"b":2}]"#), (#"["a", "b",]"#, #"["a","b"]"#),
+            ("{u: 'http://h/#/a', t: a#b}", #"{"t":"a#b","u":"http://h/#/a"}"#),
+            (#"{t: "a \u0026 b"}"#, #"{"t":"a \u0026 b"}"#), ("[&a x, *a, !!str 7]", #"["x","x","7"]"#),
+        ], [false, true])
+    func `JSON keeps its digits, and a whole list or map is parsed`(
+        row: (output: String, json: String), hasSeveralLines: Bool
+    ) throws {
+        #expect(
+            try rendered(Self.setting(printing: row.output, hasSeveralLines: hasSeveralLines)) == row.json)
+    }
+
+    @Test func `a block map needs a setting with several lines`() throws {
+        let output: String = "host: db1\nused: 97"
+        #expect(try rendered(Self.setting(printing: output)) == #""host: db1\nused: 97""#)
+        #expect(
+            try rendered(Self.setting(printing: output, hasSeveralLines: true))
+                == #"{"host":"db1","used":97}"#)
+        // YAML's `|` ends even a single line with a line break.
+        #expect(try rendered(.text("Disk full: 97%\n")) == #""Disk full: 97%\n""#)
+    }
+
+    @Test(arguments: [
+        ("pagerduty", "routing_key: k, details"),
+        ("jira", "api_url: 'http://h/', project: P, issue_type: T, description: d, fields"),
+        ("webhook", "url: 'http://h/', payload"),
+    ])
+    func `a list of alerts arrives with all hosts`(kind: String, keys: String) async throws {
+        let list: String = #"{firing: '{{ template "pagerduty.default.instances" .Alerts.Firing }}'}"#
+        let attempts = try Attempts(kind, "{\(keys): \(list)}") { _ in Attempts.response(200, "{}") }
+        let hosts: [String] = ["db1", "db2", "db3"]
+        #expect(await attempts.attempt(hosts.map { Attempts.alert(["instance": $0]) }) == "delivered")
+        #expect(hosts.filter { attempts.sent.last?.text.contains("instance = \($0)") == true } == hosts)
     }
 
     private static let values: [(value: YAMLValue, json: String)] = [
@@ -37,12 +85,12 @@ import Testing
         (.text(#""{{ len .Alerts }}""#), #""3""#), (.int(-7), "-7"),
         (.uint(.max), "18446744073709551615"),
         (.float(0.5), "0.5"), (.bool(true), "true"), (.null, "null"), (.text(""), "null"),
-        (.text(#"{"a": "12", "b": 12, 3: x}"#), #"{"a":"12","b":12}"#),
-        (.list([.text(".inf"), .text("-.Inf"), .float(.nan)]), #"["+Inf","-Inf","NaN"]"#),
-        (.list([.text("a: b"), .text("[1, x"), .list([])]), #"[{"a":"b"},"[1, x",[]]"#),
+        (.text(#"{"a": "12", b: 12}"#), #"{"a":"12","b":12}"#),
+        (.list([.text("[.inf]"), .float(-.infinity), .float(.nan)]), #"[["+Inf"],"-Inf","NaN"]"#),
+        (.list([.text("a: b"), .text("[1, x"), .list([])]), #"["a: b","[1, x",[]]"#),
         (
             .map([
-                .init(.text("{{ .Status }}"), .text("1")), .init(.text("a"), .text("~")),
+                .init(.text("{{ .Status }}"), .text("1")), .init(.text("a"), .text("null")),
                 .init(.int(1), .text("gone")), .init(.text("12"), .text("x")),
             ]), #"{"12":"x","a":null,"firing":1}"#
         ),
@@ -74,16 +122,5 @@ import Testing
             }
         }
         #expect(faults == [])
-    }
-}
-
-extension YAMLValue {
-    fileprivate subscript(_ key: String) -> YAMLValue? {
-        guard case .map(let pairs) = self else { return nil }
-        return pairs.first { $0.key == .text(key) }?.value
-    }
-
-    fileprivate var first: YAMLValue? {
-        if case .list(let values) = self { values.first } else { nil }
     }
 }

@@ -17,7 +17,7 @@ import Testing
         let options = ConfigCheck.Options(environment: environment, explains: true)
         let checked = ConfigCheck(options, files: FileAccess(read: { _ in [] }, glob: { _ in [] }))
             .check(Array(file.utf8), path: "f")
-        return checked.findings.filter { $0.code == "payload-read-as-yaml" || $0.severity > .note }
+        return checked.findings.filter { $0.severity > .note }
             .map { "\($0.severity) \($0.path)".replacing("receivers[0].webhook_configs[0].", with: "") }
     }
 
@@ -35,6 +35,9 @@ import Testing
             #"POST application/json {"a":["+1",2,true,"","12","b: c"]}"#
         ),
         ("payload_as_text: false, payload: ['+1', 'b: c']", #"POST application/json [1,{"b":"c"}]"#),
+        ("payload: ['+1', 'b: c', '{{ len .Alerts }}']", #"POST application/json ["+1","b: c",1]"#),
+        ("payload: 'text: {{ .Status }} # for the bot'", #"POST application/json {"text":"firing"}"#),
+        ("payload_as_text: true, payload: 'b: c'", #"POST application/json "b: c""#),
     ])
     func `the request is as the entry says`(keys: String, start: String) async throws {
         let hook = try MockChat("webhook", keys)
@@ -45,39 +48,35 @@ import Testing
         #expect(hook.logged == [])
     }
 
-    /// Each row has a string of the payload, the finding of `check-config`, whether the log warns.
-    private static let strings: [(String, String, Bool)] = [
-        ("+12125550101", "warning", true), ("12", "warning", true), ("### {{ .Status }}", "warning", true),
-        ("[{{ .Status }}]", "warning", true), ("Status: {{ .Status }}", "warning", true),
-        ("{{ .CommonAnnotations.summary }}", "note", true), ("{{ .CommonLabels.build }}", "note", true),
-        ("Build {{ .CommonLabels.build }}", "note", false), ("{{ .CommonLabels | toJson }}", "", false),
-        ("{{ len .Alerts }}", "", false), ("[1, 2]", "", false), ("It is {{ .Status }}", "", false),
-    ]
-
-    @Test(arguments: strings)
-    func `a text that does not arrive as text is named`(text: String, finding: String, warns: Bool)
+    @Test(arguments: [
+        (#"{"errcode":130101,"errmsg":"too fast"}"#, "errcode 130101: too fast"),
+        (#"{"errcode":"40058"}"#, "errcode 40058"), (#"{"errcode":-1,"ok":true}"#, "errcode -1"),
+        (#"{"errcode":"M_FORBIDDEN"}"#, "errcode M_FORBIDDEN"),
+        (#"{"ok":false,"error":"no_text"}"#, "ok is false: no_text"),
+        (#"{"errcode":200,"ok":true,"success":false}"#, "success is false"),
+    ])
+    func `a rejection inside a 200 fails a page, but not a resolution`(body: String, cause: String)
         async throws
     {
-        let payload = "payload: {a: [{b: '\(text)'}]}"
-        let file =
-            "{route: {receiver: r}, receivers: [{name: r, webhook_configs: [{url_file: u, \(payload)}]}]}"
-        #expect(Self.findings(file) == (finding.isEmpty ? [] : ["\(finding) payload.a[0].b"]))
+        let hook = try MockChat("webhook", response: (200, body))
+        let error: String = "the response with status code 200 reports an error: \(cause)"
+        let outcome: String = await hook.attempt { $0.alerts = [Attempts.resolved, Self.alert] }
+        #expect(outcome == "failed other: \(error); if that is a success, set success_pattern")
+        #expect(hook.logged == [])
+        for _ in 1...2 { #expect(await hook.attempt { $0.alerts = [Attempts.resolved] } == "delivered") }
+        #expect(hook.logged.map { $0.contains(cause) } == [true])
         #expect(
-            Self.findings(file.replacing("url_file", with: "<<: {payload_as_text: false}, url_file")) == [])
-        let hook = try MockChat("webhook", payload)
-        for _ in 1...2 { await hook.attempt { $0.alerts = [Self.alert] } }
-        #expect(hook.logged.count { $0.contains("payload.a[0].b") } == (warns ? 1 : 0))
+            try await MockChat("webhook", "success_pattern: .", response: (200, body)).attempt()
+                == "delivered")
     }
 
     @Test(arguments: [
-        (#"{"errcode":130101,"errmsg":"too fast"}"#, "errcode 130101: too fast"),
-        (#"{"errcode":"40058"}"#, "errcode 40058"),
-        (#"{"code":11232,"msg":"limited"}"#, "code 11232: limited"),
-        (#"{"ok":false,"error":"no_text"}"#, "ok is false: no_text"), (#"{"errcode":0}"#, ""), ("ok", ""),
+        (#"{"code":11232,"msg":"limited"}"#, "code 11232: limited"), (#"{"errcode":0}"#, ""), ("ok", ""),
+        (#"{"errcode":"0000"}"#, ""), (#"{"errcode":200,"errmsg":"ok"}"#, ""), (#"{"errcode":null}"#, ""),
         (#"{"code":200,"msg":"ok"}"#, ""), (#"{"code":1000,"msg":"ok","success":true}"#, ""),
-        (#"{"code":7}"#, ""),
+        (#"{"code":7}"#, ""), (#"{"result":{"ok":false}}"#, ""), ("<html>Thanks</html>", ""),
     ])
-    func `a refusal inside a 200 is a success, with one warning`(body: String, warning: String) async throws {
+    func `any other 200 is a success, with at most one warning`(body: String, warning: String) async throws {
         let hook = try MockChat("webhook", response: (200, body))
         for _ in 1...2 { #expect(await hook.attempt() == "delivered") }
         #expect(hook.logged.map { $0.contains(warning) } == (warning.isEmpty ? [] : [true]))

@@ -9,8 +9,20 @@ import Testing
         "reload-cancels", "payload-error", "payload-infinity", "oauth2", "oauth2-fails", "oauth2-refused",
     ]
 
+    /// A deliberate difference too: by default, text stays text.
+    private static let readAsYAML: [String] = ["payload-map", "payload-scalars"]
+
+    @Test(arguments: readAsYAML)
+    func `with payload_as_text false, a payload is read as in Alertmanager`(name: String) async throws {
+        var replay = try ReplayCase("webhook/\(name).json") {
+            $0.replacing("        payload:\n", with: "        payload_as_text: false\n        payload:\n")
+        }
+        try await replay.play()
+        #expect(replay.differences() == [])
+    }
+
     @Test func `each captured case sends the same bytes and logs the same`() async throws {
-        let faults = try await ReplayCase.faults(of: "webhook", except: Self.different)
+        let faults = try await ReplayCase.faults(of: "webhook", except: Self.different + Self.readAsYAML)
         #expect(faults == [])
     }
 }

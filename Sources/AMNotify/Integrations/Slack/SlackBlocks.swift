@@ -40,7 +40,7 @@ enum SlackBlocks: Sendable {
     {
         switch self {
         case .list(let list):
-            return try list.rendered(reading: JSONValue.string) { (template) throws(DeliveryFailure) in
+            return try list.rendered(reading: .text) { (template) throws(DeliveryFailure) in
                 GoUTF8.string(try render(template))
             }
         case .json(let template):

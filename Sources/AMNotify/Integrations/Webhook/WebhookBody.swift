@@ -4,8 +4,7 @@ import AMText
 
 /// What a webhook sends in place of the usual message.
 enum WebhookBody: Sendable {
-    /// - Parameter asText: The value of `payload_as_text`, or nil if it is not set.
-    case payload(TemplatedYAML, asText: Bool?)
+    case payload(TemplatedYAML, OutputReading)
     case text(MessageTemplate, contentType: String)
     /// The fields of a URL-encoded form, sorted by name.
     case form([(name: String, value: MessageTemplate)])
@@ -25,7 +24,14 @@ enum WebhookBody: Sendable {
         if section.method == "GET" {
             self = .absent
         } else if !section.payload.isNull {
-            self = .payload(TemplatedYAML(section.payload, resources), asText: section.payloadAsText)
+            let reading: OutputReading =
+                switch (section.payloadAsText, section.payload) {
+                case (true?, _): .text
+                // A single string is the whole message, so it is meant to have a structure.
+                case (false?, _), (nil, .text): .yaml
+                case (nil, _): .lossless
+                }
+            self = .payload(TemplatedYAML(section.payload, resources), reading)
         } else if !section.body.isEmpty {
             let type = section.contentType.isEmpty ? Self.json : section.contentType
             self = .text(resources.text(section.body), contentType: type)
@@ -46,21 +52,17 @@ enum WebhookBody: Sendable {
         }
     }
 
-    /// Renders the body. If a template fails, the fallback text (`PlainMessage`) replaces its output.
+    /// Renders the body. If a template fails, the fallback text (`PlainMessage`) replaces its output. But if it
+    /// only exceeds a limit, the body lists fewer alerts, because the service may reject any other structure.
     func bytes(_ rendering: Rendering, _ warned: WarnedOnce) -> [UInt8] {
+        rendering.withinLimits { rendered($0, warned) }
+    }
+
+    private func rendered(_ rendering: Rendering, _ warned: WarnedOnce) -> [UInt8] {
         var bytes: [UInt8] = []
         switch self {
-        case .payload(let payload, let asText):
-            let value = payload.message(rendering, "payload") { text, template, path in
-                if asText == true { return .string(text) }
-                let value = TemplatedYAML.read(text)
-                let string = PayloadString(source: template.source)
-                if asText == nil, let form = string.unintendedType(text, readAs: value) {
-                    Self.warn(of: ConfigPath().key("payload").appending(path), form, rendering, warned)
-                }
-                return value
-            }
-            value.append(to: &bytes)
+        case .payload(let payload, let reading):
+            payload.message(rendering, "payload", reading: reading).append(to: &bytes)
             bytes.append(0x0A)
         case .text(let template, let type):
             do throws(DeliveryFailure) {
@@ -82,15 +84,6 @@ enum WebhookBody: Sendable {
         case .absent: break
         }
         return bytes
-    }
-
-    private static func warn(
-        of path: ConfigPath, _ form: String, _ rendering: Rendering, _ warned: WarnedOnce
-    ) {
-        guard warned.isFirst(path.description) else { return }
-        rendering.warn(
-            "A payload string was read as YAML and sent as \(form); set payload_as_text",
-            rendering.notification.entryFields + [LogField("field", path.description)])
     }
 }
 

@@ -17,10 +17,11 @@ package struct WebhookSection: Sendable {
     package var maxAlerts: UInt64 = 0
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
-    /// JSON that replaces the default body. All strings in it are templates, and their results are [parsed as
-    /// YAML](delivery.md#payload).
+    /// JSON that replaces the default body. All strings in it are templates, and their results [may become other
+    /// types](delivery.md#payload).
     package var payload = YAMLValue.null
-    /// Whether the strings in `payload` stay strings. Default: `false`.
+    /// `true`: the strings in `payload` stay strings. `false`: they are all parsed as YAML, as in Alertmanager.
+    /// Default: JSON and intended YAML are parsed.
     var payloadAsText: Bool?
     /// `POST`, `PUT`, `PATCH`, or `GET`, which has no body. Default: `POST`.
     var method = ""
