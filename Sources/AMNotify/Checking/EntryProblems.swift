@@ -6,10 +6,8 @@ internal import AMText
 // Finds integration settings that load without an error but do not deliver what the user intended.
 
 extension EmailSection {
-    package func problems(on server: ServerFacts) -> [ReviewFinding] { envelopeProblems + headerProblems }
-
     /// Finds literal values that fail every delivery. Templates can only be checked after rendering.
-    private var envelopeProblems: [ReviewFinding] {
+    package func problems(on server: ServerFacts) -> [ReviewFinding] {
         var findings: [ReviewFinding] = []
         func report(_ key: String, _ cause: String, _ suggestion: String) {
             findings.append(
@@ -37,34 +35,6 @@ extension EmailSection {
                 "Write a number from 1 to 65535, or smtp, submission or submissions.")
         }
         return findings
-    }
-
-    /// Warns about `Cc` and `Bcc` headers, which add no recipients: only the addresses in `to` get the email.
-    private var headerProblems: [ReviewFinding] {
-        func finding(_ name: String, _ text: String, _ suggestion: String) -> ReviewFinding {
-            ReviewFinding(
-                .warning, "header-reaches-nobody", at: ConfigPath().key("headers").key(name), text,
-                suggestion: suggestion)
-        }
-        var findings: [ReviewFinding] = []
-        if headers["Bcc"]?.isEmpty == false {
-            findings.append(
-                finding(
-                    "Bcc", "the header Bcc adds no recipient, and all recipients can read it",
-                    "Put its addresses into `to`, and set the header To to what should be seen."))
-        }
-        let copied = headers["Cc"] ?? ""
-        if !copied.isEmpty, !(to + copied).containsBytes(of: "{{"),
-            !Self.addresses(in: copied).isSubset(of: Self.addresses(in: to))
-        {
-            findings.append(
-                finding("Cc", "the header Cc adds no recipient", "Put its addresses into `to` as well."))
-        }
-        return findings
-    }
-
-    private static func addresses(in list: String) -> Set<Substring> {
-        Set(list.lowercased().split { ",;<>".contains($0) || $0.isWhitespace }.filter { $0.contains("@") })
     }
 }
 

@@ -30,9 +30,7 @@ struct EntryProblemTests {
     }
 
     @Test(arguments: [
-        ("email", "\(mail), headers: {bcc: c@d}", ["header-reaches-nobody"]),
-        ("email", "\(mail), headers: {Cc: e@f}", ["header-reaches-nobody"]),
-        ("email", "\(mail), headers: {Cc: 'Second <C@d>'}", []),
+        ("email", "\(mail), headers: {bcc: c@d, Cc: 'Second <e@f>'}", []),
         ("ntfy", "server_url: 'http://h/pager/', topic: pager", ["topic-in-server-url"]),
         ("ntfy", "server_url: 'https://ntfy.sh/pager', topic_file: /t", ["topic-in-server-url"]),
         ("ntfy", "server_url: 'http://h/ntfy', topic: pager, priority: urgent", []),

@@ -12,6 +12,10 @@ final class MailRig: Sendable {
         /// The replies to RCPT, by the part of the address before `@`; others are accepted.
         var replies: [String: MailReply] = [:]
         var greets = true
+        /// The reply to a message that has this recipient, by the part of its address before `@`.
+        var messageReplies: [String: Int] = [:]
+        /// The recipient at whose RCPT the connection breaks.
+        var fatalRecipient: String?
         var token = "Bearer T"
         /// The server's reply to AUTH, or nil for the usual one.
         var challenge: String?
@@ -113,6 +117,9 @@ final class MailRig: Sendable {
         }
 
         func send(_ bytes: [UInt8]) async throws(TransportFailure) {
+            if let name = rig.seen.fatalRecipient, bytes.starts(with: "RCPT TO:<\(name)@".utf8) {
+                throw TransportFailure(.setup, "broken pipe")
+            }
             var next = session.withLock { $0 }
             let reply = respond(String(decoding: bytes.dropLast(2), as: UTF8.self), &next)
             next.reply = reply
@@ -122,6 +129,9 @@ final class MailRig: Sendable {
         private func respond(_ line: String, _ session: inout Session) -> MailReply {
             func code(_ number: Int) -> MailReply { MailReply(code: number, lines: [""]) }
             if session.reply.code == 354 {
+                if let rejection = session.recipients.compactMap({ rig.seen.messageReplies[$0] }).first {
+                    return code(rejection)
+                }
                 let names = session.recipients.joined(separator: " ")
                 rig.change { ($0.mails, $0.message) = ($0.mails + [names], line) }
                 session.recipients = []

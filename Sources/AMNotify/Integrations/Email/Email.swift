@@ -103,7 +103,14 @@ package struct Email: Integration {
             if let failure = session.failure { throw failure }
             return Receipt()
         }
-        for copy in draft.invalidCopies + session.failedCopies {
+        for copy in draft.invalidCopies {
+            context.log(
+                .warn, "Sent no copy to an invalid address", notification,
+                notification.entryFields + [
+                    LogField("recipient", copy.address), LogField("err", copy.reason),
+                ])
+        }
+        for copy in session.failedCopies {
             context.reportRejectedRecipient(notification, copy.address, copy.reason)
         }
         for recipient in session.refused where !recipient.isDeferred {

@@ -12,8 +12,8 @@ package struct EmailSection: Sendable {
     /// The sender's address. Default: `smtp_from` of `global`.
     package var from = ""
     @Indirect package var smtp = SMTPSettings()
-    /// Additional email headers. `Subject`, `From` and `To` replace the default headers. Default: `Subject:
-    /// {{ template "email.default.subject" . }}`.
+    /// Additional email headers. `Subject`, `From` and `To` replace the default headers. `Cc` and `Bcc` get
+    /// [copies](delivery.md#partial-deliveries). Default: `Subject: {{ template "email.default.subject" . }}`.
     package var headers: [String: String] = [:]
     /// The HTML body. If empty, the email has no HTML part.
     package var html = ""
