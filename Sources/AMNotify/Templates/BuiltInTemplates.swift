@@ -38,6 +38,12 @@ enum BuiltInTemplates {
         or (and \#(arePages)
         (print "\n" .CommonAnnotations.summary)) ""
         """#
+    /// `.AlertNames`, which is not computed for the usual group with one name.
+    static let alertNames: String = "and (not .CommonLabels.alertname) .AlertNames"
+    /// An empty line if `__manual_pages` has printed something.
+    static let gapAfterPages: String =
+        #"{{ range .Alerts }}{{ if and \#(isPage(".Labels")) (eq .Status $.Status) }}{{ "\n\n" }}"#
+        + "{{ break }}{{ end }}{{ end }}"
     /// An alert's annotations, without the `description` of a notice, which repeats its `summary`.
     private static let listedAnnotations = #"""
         or (and .Labels.on_call (eq (print .Labels.alertname)
@@ -110,6 +116,10 @@ enum BuiltInTemplates {
         {{ range .Alerts }}{{ if and \##(isPage(".Labels")) (eq .Status $.Status) -}}
         {{ $gap }}{{ template "__manual_page" . }}{{ $gap = "\n\n" -}}
         {{ end }}{{ end }}{{ end -}}
+        {{ end }}
+        {{ define "__short_text" -}}
+        {{ template "__handover_text" . }}{{ template "__manual_pages" . -}}
+        {{ $names := \##(alertNames) }}{{ if $names }}\##(gapAfterPages){{ serviceEscape $names }}{{ end -}}
         {{ end }}
 
         {{ define "__acknowledged_by" -}}

@@ -7,11 +7,11 @@ enum StepTemplates {
     /// The end of a list of alerts in Markdown. Such a list ends with an empty line.
     static let link: String = "{{ if and .Escalation .AckURL }}\(markdownLink(to: "{{ .AckURL }}")){{ end }}"
 
-    /// The end of a text in Markdown that is empty except for manual pages.
-    static let linkAfterPages: String =
+    /// The end of `__short_text` in Markdown.
+    static let linkAfterShortText: String =
         "{{ if and .Escalation .AckURL }}\(gap)\(markdownLink(to: "{{ .AckURL }}")){{ end }}"
 
-    /// Like `linkAfterPages`, in Slack's markup. A button replaces the link.
+    /// Like `linkAfterShortText`, in Slack's markup. A button replaces the link.
     static let linkInSlack: String =
         "{{ if and .Escalation .AckURL (not .HasAckButton) }}\(gap)"
         + "\(slackLink(to: "{{ serviceEscape .AckURL }}")){{ end }}"
@@ -20,8 +20,7 @@ enum StepTemplates {
 
     static func slackLink(to url: String) -> String { "<\(url)|Acknowledge>" }
 
-    /// An empty line if `__manual_pages` has printed something.
+    /// An empty line if `__short_text` has printed something.
     private static let gap: String =
-        #"{{ range .Alerts.Firing }}{{ if \#(BuiltInTemplates.isPage(".Labels")) }}{{ "\n\n" }}"#
-        + "{{ break }}{{ end }}{{ end }}"
+        #"{{ if \#(BuiltInTemplates.alertNames) }}{{ "\n\n" }}{{ else }}\#(BuiltInTemplates.gapAfterPages){{ end }}"#
 }

@@ -26,6 +26,7 @@ extension TemplateData {
         method("SilenceURL") { subject, _ in subject.silenceURL },
         method("Escalation") { subject, _ in subject.stepCause?.sentence ?? "" },
         method("FiringFor") { $0.firingFor(at: $1) },
+        method("AlertNames") { subject, _ in AlertNames.text(of: subject.alerts) },
         TemplateMethod("HasAckButton") { receiver, _, _ in
             switch receiver {
             case .object(let data as TemplateData), .pointer(let data as TemplateData):

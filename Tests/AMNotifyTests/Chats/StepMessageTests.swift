@@ -119,10 +119,11 @@ struct StepMessageTests {
     @Test(arguments: ["slack", "rocketchat"])
     func `the link is a paragraph of its own after manual pages`(kind: String) async throws {
         let annotations: LabelSet = ["summary": "Help", "description": "Paged by db."]
-        let alerts =
-            [Attempts.firing] + (1...2).map { Attempts.alert(Self.page($0), annotations: annotations) }
-        let text = try await Self.message(kind) { $0.alerts = alerts }.text
+        let pages = (1...2).map { Attempts.alert(Self.page($0), annotations: annotations) }
+        let text = try await Self.message(kind) { $0.alerts = pages }.text
         #expect(text.hasSuffix("Paged by db.\n\n" + Self.link(in: kind)))
+        let mixed = try await Self.message(kind) { $0.alerts = [Attempts.firing] + pages }.text
+        #expect(mixed.hasSuffix("Paged by db.\n\nFiring: Disk (1), ManualPage (2)\n\n" + Self.link(in: kind)))
     }
 
     @Test func `the button of Slack replaces the link`() async throws {

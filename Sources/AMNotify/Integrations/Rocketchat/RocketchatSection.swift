@@ -139,7 +139,7 @@ extension RocketchatSection: IntegrationSection {
         {{ define "rocketchat.default.emoji" }}{{ end }}
         {{ define "rocketchat.default.iconurl" }}{{ end }}
         {{ define "rocketchat.default.text" -}}
-        {{ template "__handover_text" . }}{{ template "__manual_pages" . }}\(StepTemplates.linkAfterPages)
+        {{ template "__short_text" . }}\(StepTemplates.linkAfterShortText)
         {{- end }}
         """
 }

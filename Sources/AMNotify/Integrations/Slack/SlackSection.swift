@@ -299,7 +299,7 @@ extension SlackSection: IntegrationSection {
         {{ define "slack.default.iconemoji" }}{{ end }}
         {{ define "slack.default.iconurl" }}{{ end }}
         {{ define "slack.default.text" -}}
-        {{ template "__handover_text" . }}{{ template "__manual_pages" . }}\(StepTemplates.linkInSlack)
+        {{ template "__short_text" . }}\(StepTemplates.linkInSlack)
         {{- end }}
         {{ define "slack.default.footer" }}{{ end }}
         """
