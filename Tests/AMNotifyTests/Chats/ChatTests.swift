@@ -161,6 +161,32 @@ import Testing
         ("ntfy", "priority: ' 5'", #""priority":5"#), ("ntfy", "priority: '6'", #""priority":4"#),
     ]
 
+    @Test(arguments: [
+        ([500, 12], [500, 12]), ([500, 13, 2], [500, 2]), ([513, 4], [4]), ([600], [Int]()),
+    ])
+    func `ntfy gets the tags that fit into 512 bytes`(sizes: [Int], kept: [Int]) async throws {
+        let tags: [String] = sizes.map { String(repeating: "é", count: $0 / 2) + ($0 % 2 == 1 ? "x" : "") }
+        let chat = try MockChat("ntfy", "tags: '\(tags.joined(separator: ","))'")
+        #expect(await chat.attempt() == "delivered")
+        let json: JSONValue = StrictService.json(chat.sent[0])
+        #expect((json["tags"]?.array ?? []).map { $0.string?.utf8.count ?? 0 } == kept)
+        #expect(json["click"] != nil && chat.logged.count == (sizes == kept ? 0 : 1))
+    }
+
+    @Test(arguments: [
+        "access_token=token-1&timestamp=1&sign=old%3D", "sign=old&timestamp=1&access_token=token-1#part",
+    ])
+    func `DingTalk replaces a signature in the URL, unless it has no secret`(query: String) async throws {
+        let url: String = "webhook_url: 'http://far/send?\(query)'"
+        let signed = try MockChat("dingtalk", entry: "\(url), secret: SECexample")
+        #expect(await signed.attempt() == "delivered")
+        #expect(
+            try GoURL(parsing: signed.sent[0].url).query.map(\.0) == ["access_token", "timestamp", "sign"])
+        let plain = try MockChat("dingtalk", entry: url)
+        await plain.attempt()
+        #expect(plain.sent[0].url.contains("sign=old"))
+    }
+
     @Test(arguments: requests)
     func `a request has what the service expects`(kind: String, keys: String, part: String) async throws {
         let chat = try MockChat(kind, keys)

@@ -61,6 +61,16 @@ struct DingTalk: Integration {
             Digest.hmacSHA256(key: Array(key.utf8), message: Array("\(time)\n\(key)".utf8)))
         // The signature is a secret, because it is valid for any message for an hour.
         context.recordSecret(signature)
-        return url.addingQuery([("timestamp", time), ("sign", signature)])
+        return Self.unsigned(url).addingQuery([("timestamp", time), ("sign", signature)])
+    }
+
+    /// A URL that was copied from a test may have a signature, which expires after an hour.
+    private static func unsigned(_ url: String) -> String {
+        let parts: [Substring] = url.prefix { $0 != "#" }.split(separator: "?", maxSplits: 1)
+        guard parts.count == 2 else { return url }
+        let kept: [Substring] = parts[1].split(separator: "&").filter { parameter in
+            !["timestamp", "sign"].contains(parameter.prefix { $0 != "=" })
+        }
+        return String(parts[0]) + (kept.isEmpty ? "" : "?" + kept.joined(separator: "&"))
     }
 }

@@ -7,8 +7,8 @@ import AMText
 /// Source: ntfy, "Publish as JSON".
 struct Ntfy: Integration {
     /// The size limits, in bytes. ntfy turns a longer message into an attachment, and rejects a larger
-    /// request.
-    private static let maxBytes = (message: 4_095, request: 8_000)
+    /// request. Since 2.28, it also rejects tags that are longer in total.
+    private static let maxBytes = (message: 4_095, request: 8_000, tags: 512)
     private static let verdict = VerdictRule(
         service: "ntfy", keys: ("code", "error"), successMarker: .member("id"))
 
@@ -81,17 +81,38 @@ struct Ntfy: Integration {
         return rendering.notification.asksForAttention ? 4 : 2
     }
 
-    /// Adds the tags and click URL, unless the request would then use more than half of its size limit.
+    /// Adds the tags, and the click URL unless the request would then use more than half of its size limit.
     private func decorated(_ needed: JSONObject, _ rendering: Rendering) -> JSONObject {
-        var envelope = needed
-        let tags = rendering.optional(tags, "tags").commaSeparated
-        if !tags.isEmpty { envelope.texts("tags", tags) }
+        var tagged = needed
+        let tags = fittingTags(rendering)
+        if !tags.isEmpty { tagged.texts("tags", tags) }
+        var envelope = tagged
         envelope.textIfAny("click", rendering.optional(clickURL, "click_url").trimmingWhiteSpace())
         if envelope.body().count <= Self.maxBytes.request / 2 { return envelope }
         rendering.warn(
-            "Omitted tags and click_url because they are too long",
+            "Omitted click_url because it is too long",
             [LogField("group_key", rendering.notification.groupKey)])
-        return needed
+        return tagged
+    }
+
+    /// Skips each tag for which there is no room, so that a long one does not cost the short ones after it.
+    private func fittingTags(_ rendering: Rendering) -> [String] {
+        let all: [String] = rendering.optional(tags, "tags").commaSeparated
+        var room: Int = Self.maxBytes.tags
+        var kept: [String] = []
+        for tag in all where tag.utf8.count <= room {
+            kept.append(tag)
+            room -= tag.utf8.count
+        }
+        if kept.count < all.count {
+            rendering.warn(
+                "Omitted tags that exceed the service's limit",
+                [
+                    LogField("group_key", rendering.notification.groupKey),
+                    LogField("count", .int(all.count - kept.count)),
+                ])
+        }
+        return kept
     }
 
     /// Returns the acknowledge button, or nil if the message has none. When it is pressed, the ntfy app sends

@@ -15,6 +15,7 @@ struct NtfySection: ChatSection {
     /// alerts, 3 for a handover, else 2.
     var priority = ""
     /// Tags, separated by commas. If a tag is the name of an emoji, ntfy shows that emoji before the title.
+    /// Those that do not fit into 512 bytes are omitted.
     var tags = ""
     /// The URL that a tap on the notification opens.
     var clickURL = ""
