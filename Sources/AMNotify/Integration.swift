@@ -40,6 +40,8 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     package var reason: FailureReason
     /// Whether some recipients got the notification despite the failure.
     package var hasReachedSome = false
+    /// Whether the service may have carried out a request that must not be repeated. `timeout` then causes no retry.
+    var forbidsRetry: Bool = false
     /// The delay before the next attempt, unless a response header sets one. Zero means the usual backoff.
     var retryAfter = GoDuration.zero
     /// The length, in Unicode scalars, to which `text` is truncated after redaction. Nil means no limit.

@@ -49,6 +49,18 @@ import Testing
         }
     }
 
+    @Test(arguments: [("[]", false), (#"[{"key":"P-1"}]"#, true)])
+    func `Jira's update is retried after the timeout, but not its creation`(found: String, isRetried: Bool)
+        async throws
+    {
+        let (result, took) = try await Self.attempt(
+            SampleEntry("jira", "{api_url: 'http://far/', project: P, issue_type: T, timeout: 5s}"),
+            responses: [#"{"issues":\#(found)}"#])
+        var error: String = ""
+        if case .failed(let text, isRetried, _) = result { error = text }
+        #expect(took == 5_000 && error.contains("timeout reached (5s)"))
+    }
+
     @Test func `the requests of an attempt share the time`() async throws {
         let (_, took) = try await Self.attempt(
             SampleEntry("wechat", "{api_url: 'http://far/', corp_id: c, api_secret: s, timeout: 5s}"),

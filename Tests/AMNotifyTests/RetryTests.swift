@@ -24,13 +24,15 @@ import Testing
         -> [String]
     {
         if run.hasMailArrived { return ["delivered", "partial"] }
+        let isCreation: Bool = run.ending.summary.contains(#"failed to POST request to "issue""#)
         switch (fault, kind) {
         // The error of a token request has no kind. The engine ignores the result of a cancelled attempt.
         case (.transport(.cancelled), "email") where run.steps.contains(.token): return ["failed", "retry"]
         case (.transport(.cancelled), _): return ["failed"]
         // A retry could create a second issue.
-        case (.transport(.connection), "jira"): return ["failed"]
-        case (.brokenBody, "jira"): return ["failed", "delivered"]
+        case (.transport(.connection), "jira") where isCreation,
+            (.transport(.timeout), "jira") where isCreation:
+            return ["failed"]
         case (.brokenBody, _) where !needingConfirmation.contains(kind): return ["delivered", "retry"]
         case (.status(404), "telegram"), (.status(404), "wechat"): return ["retry"]
         // A failure of STS is no verdict on the notification.

@@ -47,11 +47,11 @@ struct AttemptTimeout: Sendable {
         }
     }
 
-    /// Returns a retryable timeout error if the timeout has expired, and otherwise `failure` unchanged.
+    /// Returns a timeout error if the timeout has expired, and otherwise `failure` unchanged.
     func explaining(_ failure: DeliveryFailure) -> DeliveryFailure {
         guard millisecondsLeft <= Self.rounding, failure.reason != .contextCanceled else { return failure }
         var explained = failure.prefixed(text + ": ")
-        explained.mayRetry = true
+        explained.mayRetry = !failure.forbidsRetry
         // As in Alertmanager, the metrics use the reason `contextDeadlineExceeded` only for the flush's
         // deadline, and not for the `timeout` setting.
         if failure.reason == .contextDeadlineExceeded { explained.reason = .other }

@@ -95,7 +95,7 @@ import Testing
             (
                 { .failure(TransportFailure(.connection, operation: "Post", url: $0.url, cause: "EOF")) },
                 false,
-                "failed, other: \(lookup)HTTP request to JIRA API: Post \"http://h/rest/api/2/search\": EOF"
+                "retry, other: \(lookup)HTTP request to JIRA API: Post \"http://h/rest/api/2/search\": EOF"
             ),
         ]
         var faults: [String] = []

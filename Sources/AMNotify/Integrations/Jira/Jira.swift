@@ -5,9 +5,8 @@ internal import AMText
 
 /// Keeps one Jira issue for each group of alerts: finds, creates, updates, closes and reopens it.
 ///
-/// After status 429 or 5xx, the retry starts again by searching for the group's issue. A broken connection is
-/// not retried. Jira's search finds a new issue only after a delay, so the issue's key is also stored in the
-/// notification log.
+/// A retry starts again by searching for the group's issue. Jira's search finds a new issue only after a delay,
+/// so the issue's key is also stored in the notification log, and a creation without a response is not retried.
 package struct Jira: Integration {
     @Indirect private(set) var section: JiraSection
     let client: HTTPClientOptions
@@ -57,7 +56,9 @@ package struct Jira: Integration {
         var isShort = false
         do throws(DeliveryFailure) {
             while !fields.isEmpty {
-                let response = try await send(method, url(path), fields.body, rendering.notification, context)
+                let response = try await send(
+                    method, url(path), fields.body, rendering.notification, context,
+                    createsIssue: issue == nil)
                 let refused =
                     response.status == 400
                     ? fields.fieldsToOmit(rejectedBy: response.body, isUpdate: issue != nil) : []
@@ -285,16 +286,28 @@ package struct Jira: Integration {
     /// Sends one request. The response may have any status.
     private func send(
         _ method: String, _ url: String, _ body: [UInt8], _ notification: Notification,
-        _ context: IntegrationContext
+        _ context: IntegrationContext, createsIssue: Bool = false
     ) async throws(DeliveryFailure) -> IncomingResponse {
         let sender = AttemptHTTPClient(notification, over: context, by: client).withUserAgent(
             AttemptHTTPClient.libraryAgent)
         switch await sender.send(method, url, body, [.init("Accept-Language", "en")]) {
-        case .failure(let failure):
-            // After a broken connection, a retry could create a second issue.
-            throw DeliveryFailure(failure.text, mayRetry: failure.kind == .timeout || failure.kind == .setup)
-        case .success(let response): return response
+        case .failure(let failure): throw Self.failure(failure, createsIssue: createsIssue)
+        case .success(let response):
+            // For a creation, the status is enough: the issue exists.
+            if let failure = response.bodyFailure, response.status / 100 == 2, !createsIssue {
+                throw Self.failure(failure, createsIssue: false)
+            }
+            return response
         }
+    }
+
+    private static func failure(_ cause: TransportFailure, createsIssue: Bool) -> DeliveryFailure {
+        // Jira may create the issue although its response is lost or late, so a retry could create a second one.
+        // After an error of the setup, such as an unreadable secret, no request has left.
+        let mayHaveCreated: Bool = createsIssue && cause.kind != .setup
+        var failure = DeliveryFailure(cause.text, mayRetry: !mayHaveCreated && cause.kind != .cancelled)
+        failure.forbidsRetry = mayHaveCreated
+        return failure
     }
 
     /// A list in a response; empty if there is none.
