@@ -9,6 +9,8 @@ struct AlertMarks: Sendable {
     /// When the alert's last acknowledgement ended. With `notify_when_unmuted`, the end of a silence counts
     /// too.
     var muteEndedAt = Timestamp.zero
+    /// When the alert's last silence ended, even if the alert did not fire during it.
+    private(set) var silenceEndedAt = Timestamp.zero
     /// When somebody last escalated the alert while it was acknowledged, and when that acknowledgement ends.
     private(set) var escalatedAt = Timestamp.zero
     private(set) var escalatedAckEndsAt = Timestamp.zero
@@ -78,6 +80,7 @@ struct AlertMarks: Sendable {
             muting.add(silence, effect)
             mutedAt = max(mutedAt, start)
         case .expired:
+            if start < end { silenceEndedAt = max(silenceEndedAt, end) }
             let hasMuted = notifiesUnmuted && max(start, times.startsAt) < end
             if effect == .holds || hasMuted { muteEndedAt = max(muteEndedAt, end) }
         }

@@ -15,6 +15,8 @@ struct EscalationReview {
         /// Since when the alert has been free: its start, or the end of its last silence or acknowledgement.
         /// Zero if that is not known.
         var freeSince: Timestamp
+        /// When the alert's last silence ended, even if that was before its start. Zero if never.
+        var silenceEndedAt: Timestamp
         /// Whether the alert is free because somebody has escalated it while it was acknowledged. That starts
         /// the escalation timer without a page to the route's receiver.
         var isEscalated: Bool
@@ -63,6 +65,10 @@ struct EscalationReview {
 
     /// When an attempt will count as failed next.
     var nextFailure: Timestamp? { attempts.compactMap { $0.unanswered?.failsAt }.filter { $0 > now }.min() }
+
+    /// The entries of the receiver's integrations without `after`. The entry of a delayed integration may still
+    /// list an alert as firing that the others reported as resolved long ago.
+    var undelayed: [Sent] { sent.filter { receiver.integration($0.entry.key.integrationID)?.after == .zero } }
 
     func update(_ escalation: inout Escalation) {
         guard let firstFreed = freeAlerts.map(\.muteEndedAt).min(),
@@ -159,10 +165,7 @@ struct EscalationReview {
     /// still knows it as firing, so no notification starts an escalation, but the alert must escalate.
     private func beginning(after escalation: Escalation) -> Timestamp? {
         if let escalatedAt = freeAlerts.filter(\.isEscalated).map(\.muteEndedAt).min() { return escalatedAt }
-        // Ignore integrations whose `after` setting delays their notifications. Their entries may still list
-        // an alert as firing that the other integrations reported as resolved long ago.
-        return sent.filter { receiver.integration($0.entry.key.integrationID)?.after == .zero }.compactMap {
-            one -> Timestamp? in
+        return undelayed.compactMap { one -> Timestamp? in
             let sentAt = one.entry.timestamp
             guard
                 escalation.hasPaged || hadSteps(one),

@@ -75,6 +75,7 @@ extension OnCall {
                 hash: tables.hash(of: slot), muteEndedAt: max(known.muteEndedAt, known.escalatedAt),
                 renotifyAfter: max(known.muteEndedAt, known.refiredAt, watch.unmutedAt),
                 freeSince: max(unsilencedAt, known.escalatedAt, startsAt <= now.wall ? startsAt : .zero),
+                silenceEndedAt: known.silenceEndedAt,
                 isEscalated: known.isEscalated && watch.unmutedAt < known.escalatedAt)
         }
         let flushes = tables.flushes(of: group) + [flush].compactMap(\.self)

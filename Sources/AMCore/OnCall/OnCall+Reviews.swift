@@ -77,7 +77,7 @@ extension OnCall {
             watch.escalation = Escalation()
         } else {
             let review = escalationReview(group, watch, survey, flush, tables)
-            update(&watch.escalation, of: group, by: review, tables)
+            updateEscalation(&watch, of: group, by: review, tables)
             applyFinalStatuses(&watch.escalation, of: group, tables)
             copyAdvancesFromLog(&watch, of: group, tables)
             if entry.escalatesOnFailure, let next = review.nextFailure { nextFailure = [next] }
@@ -115,11 +115,10 @@ extension OnCall {
     /// For each schedule that a group pages, as the route's receiver or in a step that is due, returns the last
     /// handover that no review has handled, and the next time at which there may be one.
     private func handoverTimes(_ watch: GroupWatch, _ route: Route, _ settings: Settings) -> [Timestamp] {
-        guard !settings.schedules.isEmpty else { return [] }
-        let due: [String] = watch.escalation.running(of: route, settings).filter { $0.dueAt <= now.wall }
-            .map(\.step.receiver)
+        let due: [Schedule?] = watch.escalation.running(of: route, settings).filter { $0.dueAt <= now.wall }
+            .map(\.schedule)
         let since: Timestamp = max(watch.handledUpTo, now.wall - Schedule.horizon)
-        return ([route.receiver] + due).compactMap(settings.schedule).flatMap {
+        return ([settings.schedule(named: route.receiver)] + due).compactMap(\.self).flatMap {
             [$0.lastHandover(after: since, until: now.wall), $0.boundary(after: now.wall)].compactMap(\.self)
         }
     }

@@ -52,6 +52,27 @@ struct GroupTruth {
         timelines.contains { states(of: $0, in: span).contains(.free) }
     }
 
+    /// The times between two firing periods of an alert through which its escalation timer may keep running:
+    /// the alert is free at both ends, and the last message that a participant accepted has it as firing.
+    /// - Parameter delay: How long a node may take to learn of a message or a silence.
+    func dips(delay: Double) -> RangeSet<Double> {
+        var dips = RangeSet<Double>()
+        for alert in timelines {
+            for (before, after) in zip(alert.firing, alert.firing.dropFirst()) {
+                let (end, start): (Double, Double) = (before.upperBound, after.lowerBound)
+                let last = messages.filter {
+                    $0.second < max(end, start - delay)
+                        && MutesFeature.participants.contains($0.notification.receiver)
+                }.flatMap(\.notification.alerts).last { $0.labels == alert.labels }
+                guard last?.isResolved == false, states(of: alert, in: (end - delay)...end).contains(.free),
+                    states(of: alert, in: start...start).contains(.free)
+                else { continue }
+                dips.insert(contentsOf: end..<start)
+            }
+        }
+        return dips
+    }
+
     /// Whether the end of a silence would have unmuted an alert, except that the alert resolved at most
     /// `delay` earlier.
     func wouldHaveFreed(_ silence: Silence, endedWithin delay: Double) -> Bool {

@@ -160,8 +160,9 @@ struct MuteChecks {
                 group, at: at)
         }
         if let step = run.route.escalation.first(where: { $0.condition == sent.reason.escalation }) {
+            let dips: RangeSet<Double> = group.dips(delay: plan.race + 1)
             let hasLasted = stride(from: at - step.after.inSeconds, to: at - slack, by: 10)
-                .allSatisfy { group.wasEverFree(in: $0...($0 + slack)) }
+                .allSatisfy { dips.contains($0) || group.wasEverFree(in: $0...($0 + slack)) }
             let hasCause = step.condition != .failed || group.name == MutesFeature.failingGroup
             require(hasLasted && hasCause, "escalated too early", group, at: at)
         }

@@ -35,8 +35,16 @@ struct EscalationChecks {
                     contentsOf: min(page.second + 0.001, free.upperBound)..<free.upperBound)
             }
         }
+        for (before, after) in group.dips where possibleTimerSpans.contains(before.span.upperBound - 0.001) {
+            possibleTimerSpans.insert(contentsOf: before.span.upperBound..<after.span.lowerBound)
+        }
+        let resumed: [(start: Double, free: Range<Double>)] = group.dips.compactMap(certainResumption)
+        for (start, free) in resumed {
+            certainTimerSpans.insert(contentsOf: (start + 0.001)..<free.upperBound)
+        }
         continueTimers()
         for step in group.team.route.escalation {
+            for (start, free) in resumed { checkResumed(step, since: start, in: free) }
             for firing in group.firings {
                 for free in firing.surelyFree.ranges { checkReached(step, by: firing, in: free) }
             }
@@ -70,6 +78,39 @@ struct EscalationChecks {
                 possibleTimerSpans.insert(contentsOf: max(exit.lowerBound, free.lowerBound)..<free.upperBound)
             }
         }
+    }
+
+    /// Returns the page from which the timer must keep running through a dip, and the time in which the alert is
+    /// free after it. Nil if a node may have seen the alert resolved, as one may while it waits for its position.
+    private func certainResumption(_ before: PagedGroup.Firing, _ after: PagedGroup.Firing) -> (
+        start: Double, free: Range<Double>
+    )? {
+        guard group.plan.troubles.cluster.nodes == 1, let old = before.surelyFree.ranges.last,
+            let free = after.surelyFree.ranges.first, let start = pages(for: before, in: old).first?.second,
+            old.upperBound == before.span.upperBound, free.lowerBound == after.span.lowerBound
+        else { return nil }
+        let span: Range<Double> = start..<free.lowerBound + 2
+        let interruptions: [Range<Double>] =
+            group.restarts.map(\.span) + group.plan.outages.map(\.span) + group.disruptedTimes.ranges
+            + group.record.mutes.filter { $0.alert == before.fingerprint }.map(\.span)
+        let isReported: Bool = group.pages.contains {
+            span.contains($0.second) && before.alert(in: $0)?.isResolved == true
+        }
+        let isReloaded: Bool = group.plan.troubles.reloads.contains { span.overlaps($0..<$0 + 3) }
+        return isReported || isReloaded || before.acknowledgedFrom != nil
+            || interruptions.contains(where: span.overlaps)
+            ? nil : (start, free)
+    }
+
+    /// Checks that a dip does not move a step, and that one that fell due in the dip is sent at the return.
+    private mutating func checkResumed(_ step: EscalationStep, since start: Double, in free: Range<Double>) {
+        let latest: Double = deadline(
+            max(start + step.after.inSeconds, free.lowerBound + 1), for: [step.receiver])
+        guard step.condition == .unacknowledged, latest < free.upperBound else { return }
+        let since: Double = possibleTimerSpans.ranges.first { $0.contains(latest) }?.lowerBound ?? start
+        guard !messages(of: step).contains(where: { (since...latest).contains($0.second) }) else { return }
+        faults.append(
+            "\(name(of: step)) was not sent by \(latest.shown), after a dip until \(free.lowerBound.shown)")
     }
 
     /// Whether a node with an empty disk started before any notification was delivered. It then cannot know

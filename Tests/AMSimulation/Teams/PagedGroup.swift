@@ -95,6 +95,21 @@ struct PagedGroup {
         messages.filter { span.contains($0.second) && team.firstLine.contains($0.notification.receiver) }
     }
 
+    /// The alerts that fire again while the first line may still have them as firing: the last message that it
+    /// accepted before some node decided lists them so. Alerts that were acknowledged at their end page anew.
+    var dips: [(before: Firing, after: Firing)] {
+        zip(firings, firings.dropFirst()).filter { before, after in
+            guard before.fingerprint == after.fingerprint,
+                !before.surelyHeld.contains(before.span.upperBound - 0.001)
+            else { return false }
+            let known: Double = after.span.lowerBound - raceWindow - 1
+            let last = deliveredPages(in: 0...max(0, known)).flatMap(\.notification.alerts).last {
+                $0.fingerprint == before.fingerprint
+            }
+            return last?.isResolved == false
+        }
+    }
+
     /// Returns the time by which all nodes know that an alert fired or resolved at `second`.
     private func posted(after second: Double) -> Double {
         let away = restarts.last { $0.span.overlaps(second - TroublePlan.joining..<second + 1) }
