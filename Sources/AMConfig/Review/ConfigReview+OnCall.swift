@@ -4,15 +4,7 @@ internal import AMText
 extension ConfigReview {
     /// Finds rotations that are never in effect, and escalation steps that child routes do not inherit.
     mutating func reviewOnCall() {
-        for (receiverIndex, receiver) in written.document.receivers.enumerated() {
-            guard let always = receiver.rotations?.dropLast().firstIndex(where: \.activeTimeIntervals.isEmpty)
-            else { continue }
-            let path = ConfigPath().key("receivers").index(receiverIndex).key("on_call")
-            add(
-                .warning, "shift-unreachable", at: path.index(always + 1),
-                "this rotation never applies: \(describeWithLine(path.index(always))) comes first and always does",
-                suggestion: "Put rotations with active_time_intervals first, and only one without them last.")
-        }
+        for schedule in settings.schedules { reviewOrder(of: schedule) }
         var without: [ConfigPath] = []
         walk(settings.route, at: ConfigPath().key("route")) { route, path in
             guard !route.escalation.isEmpty else { return }
@@ -29,6 +21,28 @@ extension ConfigReview {
                 suggestion:
                     "Repeat escalate here if its alerts are to be escalated, or move it to the receiver.")
         }
+    }
+
+    /// Finds a rotation below one without time intervals. It applies only until that one starts.
+    private mutating func reviewOrder(of schedule: Schedule) {
+        let rotations: [Rotation] = schedule.rotations
+        func cover(of index: Int, by moment: Timestamp) -> Int? {
+            rotations[..<index].firstIndex {
+                $0.intervals == nil && ($0.start.day == 0 || $0.startsAt <= moment)
+            }
+        }
+        for index in rotations.indices {
+            guard let above = cover(of: index, by: rotations[index].startsAt) else { continue }
+            return add(
+                .warning, "shift-unreachable", at: path(ofRotation: index, in: schedule),
+                "this rotation never applies: \(describeWithLine(path(ofRotation: above, in: schedule))) comes first and always does",
+                suggestion: "Put rotations with active_time_intervals or a later start first.")
+        }
+        guard let now = options.now, let above = cover(of: rotations.count - 1, by: now) else { return }
+        add(
+            .note, "shift-unreachable", at: path(ofRotation: above + 1, in: schedule),
+            "this rotation no longer applies: \(describeWithLine(path(ofRotation: above, in: schedule))) has replaced it",
+            suggestion: "Delete it.")
     }
 
     /// Finds steps on a receiver that alerts reach only as a participant or through a step, which ignores them.

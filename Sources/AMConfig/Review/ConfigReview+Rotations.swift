@@ -9,12 +9,12 @@ extension ConfigReview {
         for receiver in written.document.receivers {
             guard let rotations = receiver.rotations else { continue }
             let outlook = ScheduleOutlook(settings.asSchedule(receiver.name), in: options.year)
+            reviewStartOfLastRotation(outlook)
             for (index, rotation) in rotations.enumerated() {
                 reviewShifts(ofRotation: index, outlook)
-                reviewStart(ofRotation: index, outlook)
                 if rotation.zoneInterval == nil { reviewMissingZone(ofRotation: index, in: outlook.schedule) }
-                // Stop at a rotation that is always active. `reviewOnCall` reports the rotations after it as
-                // unreachable.
+                // Stop at a rotation without intervals. It replaces the rotations after it, which `reviewOnCall`
+                // reports.
                 if rotation.activeTimeIntervals.isEmpty { break }
                 // A rotation with one participant has no handovers, so it may have no time zone. Use the
                 // first time zone of the other rotations then.
@@ -66,18 +66,19 @@ extension ConfigReview {
                 "Add location: \(zone.name) to each of its entries, or location: UTC if that is meant.")
     }
 
-    /// Other paging services begin a rotation at its start. Here it only anchors the order of the shifts.
-    private mutating func reviewStart(ofRotation index: Int, _ outlook: ScheduleOutlook) {
+    /// Somebody must be on call, so the last rotation does not wait for its start.
+    private mutating func reviewStartOfLastRotation(_ outlook: ScheduleOutlook) {
+        let index: Int = outlook.schedule.rotations.count - 1
         let rotation: Rotation = outlook.schedule.rotations[index]
         guard let now = options.now, rotation.hasHandovers else { return }
         let early: [String] = outlook.participants(beforeStartOf: index, from: now)
         guard !early.isEmpty else { return }
         add(
             .warning, "shift-start-in-future", at: path(ofRotation: index, in: outlook.schedule).key("start"),
-            "this rotation of \(Quote.quote(outlook.schedule.name)) applies before its start, because shifts are "
-                + "also counted backwards: until \(rotation.start.text) (\(rotation.zone.name)), it puts "
+            "this rotation of \(Quote.quote(outlook.schedule.name)) applies before its start, because the last "
+                + "rotation is always active: until \(rotation.start.text) (\(rotation.zone.name)), it puts "
                 + "\(early.map { Quote.quote($0) }.joined(separator: ", then ")) on call",
-            suggestion: "Put whoever is to be on call first, and set start to the beginning of their shift.")
+            suggestion: "Add the new rotation above the old one, which then applies until that start.")
     }
 
     private mutating func reviewMissingZone(ofRotation index: Int, in schedule: Schedule) {
@@ -101,8 +102,15 @@ extension ConfigReview {
         }
         guard let problem = outlook.problem(of: index) else { return }
         // Somebody else is on call, so no page is lost, and time alone must not fail `--strict`.
-        let severity: ReviewFinding.Severity = outlook.workedAtFirst(index) ? .note : .warning
+        let isReplaced: Bool = outlook.isReplaced(index)
+        let severity: ReviewFinding.Severity = isReplaced || outlook.workedAtFirst(index) ? .note : .warning
         switch problem {
+        case .startsTooLate:
+            add(
+                .warning, "shift-unreachable", at: path.key("start"),
+                "this rotation never applies: its time intervals are active only before its start",
+                suggestion: "Set start to the beginning of its first shift.")
+        case .omits where isReplaced: break
         case .omits(let participants):
             add(
                 severity, "member-never-on-call", at: path.key("receivers"),
@@ -124,7 +132,8 @@ extension ConfigReview {
             let participants = outlook.ownParticipants(of: index)
             if participants.isEmpty { break }
             add(
-                participants.count == 1 ? .note : .warning, "member-never-on-call", at: path.key("receivers"),
+                isReplaced || participants.count == 1 ? .note : .warning, "member-never-on-call",
+                at: path.key("receivers"),
                 "\(subject(participants)) never on call for \(Quote.quote(schedule.name)): the rotations before this "
                     + "one leave no time for it")
         }

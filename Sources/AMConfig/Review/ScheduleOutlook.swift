@@ -35,6 +35,8 @@ struct ScheduleOutlook {
     enum RotationProblem {
         /// Whenever its intervals are active, an earlier rotation takes precedence.
         case covered
+        /// Its intervals are over when it starts.
+        case startsTooLate
         /// These participants get no shift while the rotation is in effect. In file order.
         case omits([String])
     }
@@ -55,12 +57,16 @@ struct ScheduleOutlook {
     }
 
     /// Returns the years to simulate, in order. These are normally the current year and the next. If a
-    /// rotation is active only in certain future years, the first two of those are added.
+    /// rotation is active only in certain future years or starts in one, the first two of those are added.
     static func years(of outlooks: [ScheduleOutlook]) -> [Range<Timestamp>] {
         let first = outlooks.map(\.firstYear).max() ?? 0
         var years: Set = [first, first + 1]
         for case .within(let named) in outlooks.flatMap(\.schedule.rotations).map(\.recurrence) {
             years.formUnion(named.prefix(2).filter { $0 > first })
+        }
+        for rotation in outlooks.flatMap({ $0.schedule.rotations.dropLast() }) {
+            let year: Int = CivilDate(daysSinceEpoch: rotation.start.day).year
+            years.formUnion([year, year + 1].filter { $0 > first })
         }
         return years.sorted().map { beginning(of: $0)..<beginning(of: $0 + 1) }
     }
@@ -75,9 +81,7 @@ struct ScheduleOutlook {
     /// Returns whom a rotation puts on call between `now` and its `start`, in the order of their first shifts.
     func participants(beforeStartOf index: Int, from now: Timestamp) -> [String] {
         let rotation: Rotation = schedule.rotations[index]
-        let (start, count): (Timestamp, Int) = (
-            rotation.start.moment(in: rotation.zone), Set(rotation.participants).count
-        )
+        let (start, count): (Timestamp, Int) = (rotation.startsAt, Set(rotation.participants).count)
         var (at, found): (Timestamp, [String]) = (now, [])
         for _ in 0..<Self.maxSteps {
             guard at < start, found.count < count else { break }
@@ -98,16 +102,19 @@ struct ScheduleOutlook {
         let earlierRotations = schedule.rotations[..<index].filter { $0.isWeekly || !rotation.isWeekly }
         let simulated = Schedule(name: schedule.name, rotations: earlierRotations + [rotation])
         var waiting = Set(rotation.isWeekly ? rotation.participants : ownParticipants(of: index))
-        var (wasActive, wasInEffect) = (false, false)
+        var (wasActive, wasInEffect, wasEarly) = (false, false, false)
         var (at, end) = times(of: rotation)
+        let start: Timestamp = rotation.startsAt
         for _ in 0..<Self.maxSteps {
             if wasInEffect, waiting.isEmpty { return nil }
             guard at < end else {
-                guard wasInEffect else { return wasActive ? .covered : nil }
+                guard wasInEffect else { return wasActive ? .covered : wasEarly ? .startsTooLate : nil }
                 return .omits(rotation.participants.filter { waiting.remove($0) != nil })
             }
             let participant = rotation.participant(at: at)
-            if rotation.counts(at: at) {
+            if at < start {
+                wasEarly = wasEarly || rotation.isInIntervals(at: at)
+            } else if rotation.isInIntervals(at: at) {
                 wasActive = true
                 if simulated.rotation(at: at) == earlierRotations.count {
                     wasInEffect = true
@@ -119,6 +126,16 @@ struct ScheduleOutlook {
                 ? rotation.endOfShift(at: at) : simulated.boundary(after: at)
         }
         return nil
+    }
+
+    /// Whether the problem of a recurring rotation comes only from rotations above it that start later, as when
+    /// new participants take over from some date.
+    func isReplaced(_ index: Int) -> Bool {
+        let rotation: Rotation = schedule.rotations[index]
+        if case .within = rotation.recurrence { return false }
+        let older: [Rotation] = schedule.rotations[..<index].filter { $0.startsAt <= rotation.startsAt }
+        let before = Schedule(name: schedule.name, rotations: older + schedule.rotations[index...])
+        return older.count < index && ScheduleOutlook(before, in: firstYear).problem(of: older.count) == nil
     }
 
     /// Whether a rotation had no problem in the schedule's first years, such as one whose only effective dates
@@ -134,16 +151,17 @@ struct ScheduleOutlook {
 
     /// Returns a time range that is long enough to contain every case that the rotation can produce.
     private func times(of rotation: Rotation) -> (start: Timestamp, end: Timestamp) {
-        let start = Self.beginning(of: firstYear)
+        let start: Timestamp = max(Self.beginning(of: firstYear), rotation.startsAt)
+        let year: Int = max(firstYear, CivilDate(daysSinceEpoch: rotation.start.day).year)
         switch rotation.recurrence {
         case .weekly:
             // A round gives each participant one shift. After seven rounds, the pattern of weekdays repeats.
             // The extra year covers daylight saving changes, and shifts that are not whole days.
             let round = min(
                 rotation.usualLength * rotation.participants.count, 100 * 366 * LocalTime.secondsPerDay)
-            return (start, Timestamp(seconds: Self.beginning(of: firstYear + 1).seconds + Int64(7 * round)))
+            return (start, Timestamp(seconds: Self.beginning(of: year + 1).seconds + Int64(7 * round)))
         case .yearly:
-            return (start, Self.beginning(of: firstYear + Self.calendarCycle))
+            return (start, Self.beginning(of: year + Self.calendarCycle))
         case .within(let years):
             guard years.upperBound >= firstYear else { return (start, start) }
             // Add a day at both ends, because the rotation's time zone may differ from UTC.

@@ -4,13 +4,14 @@ package import AMText
 package struct Rotation: Sendable {
     /// Never empty.
     package var participants: [String]
-    /// A time at which a shift of the first participant begins. Earlier and later shifts are counted from it.
+    /// When the rotation becomes active, with a shift of the first participant. The last rotation of a schedule
+    /// applies earlier too, and counts those shifts backwards.
     package var start = LocalTime(day: 0, second: 0)
     /// The length of a shift is this many calendar days plus `seconds` of wall-clock time.
     package var days = 7
     package var seconds = 0
     package var zone = Zone.utc
-    /// When the rotation is active. Nil means always.
+    /// When the rotation is active after its start. Nil means always.
     package var intervals: [TimeInterval]?
 
     package init(participants: [String]) { self.participants = participants }
@@ -18,7 +19,9 @@ package struct Rotation: Sendable {
     /// The length of a shift without a daylight saving change, in seconds.
     package var usualLength: Int { days * LocalTime.secondsPerDay + seconds }
 
-    package func counts(at moment: Timestamp) -> Bool {
+    package var startsAt: Timestamp { start.moment(in: zone) }
+
+    package func isInIntervals(at moment: Timestamp) -> Bool {
         intervals?.contains { $0.contains(moment) } ?? true
     }
 

@@ -17,7 +17,7 @@ package struct Schedule: Sendable {
     package static let horizon = GoDuration.hours(90 * 24)
 
     package var name: String
-    /// The first active rotation is in effect. The last one has no intervals, so it is always active.
+    /// The first active rotation is in effect. The last one is always active, even before its start.
     package var rotations: [Rotation]
     /// The overrides that concern this schedule, including past ones. The engine fills them in from its
     /// silences. If two match, the later one wins.
@@ -48,10 +48,8 @@ package struct Schedule: Sendable {
 
     /// The index of the rotation that is in effect.
     package func rotation(at moment: Timestamp) -> Int {
-        guard let index = rotations.firstIndex(where: { $0.counts(at: moment) }) else {
-            preconditionFailure("the last rotation of an on-call receiver always counts")
-        }
-        return index
+        rotations.dropLast().firstIndex { $0.startsAt <= moment && $0.isInIntervals(at: moment) }
+            ?? rotations.count - 1
     }
 
     package func participantInFile(at moment: Timestamp) -> String {
@@ -150,6 +148,17 @@ extension Route {
 
 extension Settings {
     package func schedule(named name: String) -> Schedule? { schedules.first { $0.name.sameBytes(as: name) } }
+
+    /// What decides whom a step to this receiver pages, or nil if it always pages the receiver itself.
+    package func schedule(ofStepTo name: String) -> Schedule? {
+        schedule(named: name) ?? absencesFromSteps.first { $0.name.sameBytes(as: name) }
+    }
+
+    /// The schedules that decide whom a route and its steps page.
+    package func schedules(of route: Route) -> [Schedule] {
+        ([schedule(named: route.receiver)] + route.escalation.map { schedule(ofStepTo: $0.receiver) })
+            .compactMap(\.self)
+    }
 
     /// Whether a person has a shift in any schedule.
     package func isOnCall(_ person: String, at moment: Timestamp) -> Bool {

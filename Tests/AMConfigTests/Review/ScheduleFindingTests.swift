@@ -148,7 +148,12 @@ struct ScheduleFindingTests {
         ("{receivers: [a, b], start: 2026-03-04 19:00, location: Asia/Shanghai}", nil),
         ("{receivers: [a], start: 2026-03-09 09:00}", nil),
         (christmas(from: "2026-12-24 00:00"), nil),
-        (christmas(from: "2026-12-24 09:00"), #"puts "b" on call"#),
+        (christmas(from: "2026-12-24 09:00"), nil),
+        ("{receivers: [a, b, c], start: 2026-03-16 09:00}, " + rotation("a, b"), nil),
+        (
+            "{receivers: [c], start: 2026-03-16 09:00}, {receivers: [a, b], start: 2026-03-09 09:00}",
+            #"puts "b" on call"#
+        ),
         // An earlier rotation applies until the start, or only for a part of that time.
         (rotation("c", in: "weekdays") + ", {receivers: [a, b], start: 2026-03-07 00:00}", nil),
         (
@@ -165,7 +170,53 @@ struct ScheduleFindingTests {
         #expect(
             found.map { "\($0.severity.name) \($0.code)" }
                 == (text == nil ? [] : ["warning shift-start-in-future"]))
-        if let text { #expect(found.first?.message.contains(text) == true) }
+        if let text {
+            #expect(found.first?.message.contains(text) == true)
+            #expect(found.first?.suggestion.contains("above the old one") == true)
+        }
+    }
+
+    private static func new(_ start: String, in intervals: String = "") -> String {
+        "{receivers: [a, b, c], start: \(start) 09:00, active_time_intervals: [\(intervals)]}"
+    }
+
+    private static let replacements: [([String], [String])] = [
+        ([new("2026-12-28"), rotation("d, e")], []), ([new("2031-01-06"), rotation("d, e")], []),
+        ([new("2026-12-28"), "{receivers: [d]}"], []),
+        ([new("2026-06-01"), new("2026-05-04"), rotation("d, e")], []),
+        ([new("2026-03-02"), rotation("d, e")], ["note shift-unreachable"]),
+        ([new("2026-01-12", in: "weekdays"), rotation("d, e, f", in: "weekdays"), rotation("g")], []),
+        (
+            [new("2026-01-12", in: "summer"), rotation("d", in: "summer"), rotation("g")],
+            ["note shift-unreachable"]
+        ),
+        (
+            [new("2026-01-12", in: "weekdays, weekend"), "{receivers: [d, e], start: 2020-01-06 09:00}"], []
+        ),
+        (
+            [new("2025-01-13", in: "weekdays, weekend"), "{receivers: [d, e], start: 2020-01-06 09:00}"],
+            ["note member-never-on-call"]
+        ),
+        // The new rotation is below the old one, or the one above has no start.
+        ([rotation("d, e"), new("2026-02-02")], ["warning shift-unreachable"]),
+        ([rotation("d, e"), rotation("a, b")], ["warning shift-unreachable"]),
+        ([new("2026-05-04"), new("2026-06-01"), rotation("d, e")], ["warning shift-unreachable"]),
+        (["{receivers: [d]}", "{receivers: [e], location: Asia/Shanghai}"], ["warning shift-unreachable"]),
+        (
+            [
+                new("2025-01-13", in: "weekdays"), "{receivers: [d], active_time_intervals: [swap]}",
+                rotation("g"),
+            ], ["warning shift-unreachable"]
+        ),
+        // The start is after its only day.
+        ([new("2026-02-02", in: "swap"), rotation("d, e")], ["warning shift-unreachable"]),
+    ]
+
+    @Test(arguments: replacements)
+    func `a new rotation above the old one causes no warning, before or after its start`(
+        rotations: [String], codes: [String]
+    ) throws {
+        #expect(try Self.codes(Self.file(rotations.joined(separator: ", "))) == codes)
     }
 
     private static let step = "escalate: [{after: 1m, receiver: second}]"
