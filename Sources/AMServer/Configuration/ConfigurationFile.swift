@@ -104,6 +104,12 @@ struct ConfigurationFile: Sendable {
             throw LoadFailure(step: .applying, text: error.text)
         }
         for line in configuration.routeWarnings() { log(line) }
+        // A read-only server sends no links even with a key.
+        if !isReload, ackKeys == nil, !options.interface.isReadOnly,
+            let line = configuration.settings.missingAckKeyWarning
+        {
+            log(line)
+        }
         return loaded
     }
 
