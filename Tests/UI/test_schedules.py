@@ -88,7 +88,7 @@ def test_a_change_is_not_made_if_its_preview_is_outdated(page: Page, server: Dep
     shows(page, ".overrides li", "web-2 for db-1")
 
 
-def test_an_absence_warns_of_a_step_that_names_the_person(page: Page, server: Deployment) -> None:
+def test_an_absence_shows_the_step_that_names_the_person(page: Page, server: Deployment) -> None:
     file = Path(server.server.configuration)
     step = "receiver: db, escalate: [{after: 15m, receiver: web-2}]}"
     file.write_text(file.read_text().replace("receiver: db}", step))
@@ -97,6 +97,8 @@ def test_an_absence_warns_of_a_step_that_names_the_person(page: Page, server: De
     click(open_schedule(page, "web"), "Away")
     page.get_by_label("Who is away").select_option("web-2")
     page.get_by_label("Who stands in").select_option("web-1")
+    shows(page, ".shift-preview", "web-1 takes the escalation step of db from web-2, now to")
+    page.get_by_label("Who stands in").select_option("db-1")
     shows(page, ".shift-preview", '"web-2" is still paged by an escalation step of "db"')
 
 

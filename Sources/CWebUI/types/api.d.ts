@@ -266,6 +266,8 @@ interface ApiShiftChange {
   /** Only for a swap that was stored. */
   id?: string;
   shifts: { receiver: string; member: string; replaces?: string; startsAt: string; endsAt: string }[];
+  /** The escalation steps that change hands. Each `receiver` is that of the step's route. */
+  steps?: ApiShiftChange["shifts"];
   warnings: string[];
 }
 

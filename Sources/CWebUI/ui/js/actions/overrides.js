@@ -77,7 +77,7 @@ export function reportAbsence(schedule, all) {
   const range = new RangeFields({ from: now(), to: now() + WEEK });
   const form = { away: ownName(people), member: "", range, comment: "" };
   openOverrideDialog("Somebody is away", "Hand over all shifts", form, () => [
-    h("p.soft", "This covers every schedule, and also shifts that the person takes over later."),
+    h("p.soft", "This covers every schedule and escalation step, and shifts that the person takes later."),
     personField("Who is away", people, form, "away"),
     personField("Who stands in", members, form, "member"),
   ]);

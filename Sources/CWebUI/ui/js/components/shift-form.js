@@ -118,17 +118,26 @@ const transferText = ({ receiver, replaces, startsAt, endsAt }) =>
   `${receiver}${replaces ? ` from ${isolateText(replaces)}` : ""}, ${calendar.remainingSpan({ from: Date.parse(startsAt), to: Date.parse(endsAt) })}`;
 
 /** @param {ApiShiftChange} change */
-const effectOf = ({ shifts }) => shifts.map((shift) => `${shift.member} ${transferText(shift)}`).join("\n");
+const transfersOf = ({ shifts, steps = [] }) => [
+  ...shifts,
+  ...steps.map((step) => ({ ...step, receiver: `the escalation step of ${step.receiver}` })),
+];
 
 /** @param {ApiShiftChange} change */
-function changeResult({ shifts, warnings }) {
+const effectOf = (change) =>
+  transfersOf(change)
+    .map((shift) => `${shift.member} ${transferText(shift)}`)
+    .join("\n");
+
+/** @param {ApiShiftChange} change */
+function changeResult(change) {
   const own = ownShifts()?.member;
-  const lines = shifts.map((shift) =>
+  const lines = transfersOf(change).map((shift) =>
     h("li", h("b", shift.member === own ? "You take " : `${shift.member} takes `), transferText(shift)),
   );
   return [
     h("h3.small.faint", "Afterwards"),
     lines.length > 0 ? h("ol", { tabindex: 0 }, lines) : h("p", "No shift changes hands."),
-    warnings.map((text) => h("p.page-warning", withLocalTimes(text))),
+    change.warnings.map((text) => h("p.page-warning", withLocalTimes(text))),
   ];
 }
