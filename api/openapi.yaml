@@ -844,7 +844,7 @@ paths:
   /api/amserver/v1/oncall/preview:
     post:
       operationId: previewOverride
-      summary: Show which shifts an override would hand over
+      summary: Show which shifts and escalation steps an override would hand over
       description: It stores nothing, and examines the first 90 days. At least one of `receiver` and `for` is required.
       tags: [On-call]
       x-right: silence
@@ -878,6 +878,16 @@ paths:
                       required: [replaces]
                       properties:
                         replaces: {type: string, description: Who is on call without the override.}
+                  steps:
+                    type: array
+                    description: >-
+                      The times in which a step that names a person would page somebody else. Absent if there are none.
+                      Each `receiver` is that of the step's route.
+                    items:
+                      $ref: "#/components/schemas/SwappedShift"
+                      required: [replaces]
+                      properties:
+                        replaces: {type: string, description: Whom the step pages without the override.}
                   warnings: {type: array, items: {type: string}}
         "400": {$ref: "#/components/responses/BadBody"}
         "403": {$ref: "#/components/responses/SilenceForbidden"}

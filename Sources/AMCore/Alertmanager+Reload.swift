@@ -22,8 +22,10 @@ extension Alertmanager {
             $0.isSame(as: $1)
         }
         self.generation = generation
+        let schedules: [Schedule] = tables.settings.schedules
         tables.settings = new
-        if !new.schedules.isEmpty { tables.settings.apply(tables.silences.overrides) }
+        tables.settings.apply(tables.silences.overrides)
+        logHandovers(byReloadOf: schedules)
         logIgnoredOverrides()
         sharing?.configuration = new.contentHash
         tables.routes = RouteTable(tables.settings)

@@ -89,14 +89,9 @@ struct Tables: Sendable {
         AlertReader(alerts: alerts, labels: labels.texts).body(of: slot)
     }
 
-    /// Resolves a receiver name of a route. For a schedule, returns the participant who is on call at
-    /// `moment`.
-    func recipient(_ name: String, of route: RouteTable.Entry, at moment: Timestamp) -> Receiver {
-        route.recipient(named: settings.schedule(named: name)?.participant(at: moment) ?? name)
-    }
-
     /// The receiver of a route, or the participant who is on call for it.
     func ownRecipient(of route: RouteTable.Entry, at moment: Timestamp) -> Receiver {
-        recipient(route.receiver.name, of: route, at: moment)
+        let name: String = route.receiver.name
+        return route.recipient(named: settings.schedule(named: name)?.participant(at: moment) ?? name)
     }
 }

@@ -168,6 +168,16 @@ struct OverrideAPITests {
         #expect(text(get("/api/v2/silences")) == "[]\n")
     }
 
+    @Test mutating func `a preview lists the steps that change hands`() {
+        server.file = Self.file.replacing("{receiver: db-backup,", with: "{receiver: web-1,")
+        _ = server.respond(HTTPRequest("POST", "/-/reload"))
+        let times = #""startsAt":"2026-11-21T09:00:00.000Z","endsAt":"2026-11-22T08:00:00.000Z""#
+        let body = #"{"member":"db-2","for":"web-1",\#(times)}"#
+        #expect(
+            text(server.respond(HTTPRequest("POST", Self.root + "/preview", json: body)))
+                .contains(#""steps":[{"receiver":"db","member":"db-2",\#(times),"replaces":"web-1"}]"#))
+    }
+
     @Test mutating func `the status names an override whose stand-in is gone`() {
         post("web-1", "on_call=db")
         server.file = Self.file.replacing("web-1", with: "web-2")

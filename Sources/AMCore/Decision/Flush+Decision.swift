@@ -71,7 +71,8 @@ extension Flush {
         rules.schedule =
             switch delivery.role {
             case .own: tables.settings.schedule(named: route.receiver.name)
-            case .step(let name, _, _, _): tables.settings.schedule(named: name)
+            case .step(let name, _, _, _):
+                tables.settings.schedule(named: name) ?? plan.stepSchedule(of: delivery.receiver)
             case .former: nil
             }
         return rules

@@ -11,6 +11,8 @@ enum FlushPlan: Sendable {
     struct Recipient: Sendable {
         var receiver: Receiver
         var role: Delivery.Role
+        /// For a step: what has chosen the receiver, if the step does not page it by name.
+        var schedule: Schedule?
         /// An integration with the setting `after` is notified only after a delay. These are the ones whose
         /// delay is over, of all receivers, earliest first.
         var due: [DelayedIntegration] = []
@@ -38,6 +40,11 @@ enum FlushPlan: Sendable {
     func sparing(of receiver: Receiver) -> Sparing {
         guard case .onCall(let recipients, _) = self else { return Sparing() }
         return recipients.first { $0.receiver.name.sameBytes(as: receiver.name) }?.sparing ?? Sparing()
+    }
+
+    func stepSchedule(of receiver: Receiver) -> Schedule? {
+        guard case .onCall(let recipients, _) = self else { return nil }
+        return recipients.first { $0.receiver.name.sameBytes(as: receiver.name) }?.schedule
     }
 
     /// Who has acknowledged the alert at an index of the snapshot, or nil if nobody has.

@@ -142,9 +142,7 @@ extension Alertmanager {
         let repeats = tables.logEntries(of: group)
             .filter { entry in !forecast.pages.contains { $0.integration == entry.key.integrationID } }
             .map { $0.timestamp + route.repeatInterval + GoDuration(nanoseconds: 1) }
-        let handovers = route.addressees.compactMap {
-            settings.schedule(named: $0)?.boundary(after: now.wall)
-        }
+        let handovers = settings.schedules(of: route).map { $0.boundary(after: now.wall) }
         let expiries = tables.groups[group].alerts.compactMap { slot in
             let times = tables.alerts[slot].times
             return times.isResolved(at: now.wall) ? tables.gapTracker.confirmationDeadline(of: times) : nil

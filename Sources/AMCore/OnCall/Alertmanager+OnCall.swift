@@ -88,6 +88,24 @@ extension Alertmanager {
         }
     }
 
+    /// Warns of each schedule for which a reload has put somebody else on call, because no notice tells them.
+    /// - Parameter old: The schedules before the reload, with their overrides.
+    mutating func logHandovers(byReloadOf old: [Schedule]) {
+        for schedule in old {
+            let previous: String = schedule.participant(at: now.wall)
+            guard let member = tables.settings.schedule(named: schedule.name)?.participant(at: now.wall),
+                !member.sameBytes(as: previous)
+            else { continue }
+            let fields: [LogField] = [
+                LogField("receiver", schedule.name), LogField("member", member),
+                LogField("previous", previous),
+            ]
+            log(
+                LogLine(
+                    .warn, "The reload has changed who is on call now", component: "configuration", fields))
+        }
+    }
+
     var nodeCondition: NodeCondition {
         NodeCondition(
             mayChangeSilences: journalFailure == nil && cluster?.isDelayingNotifications != true

@@ -72,12 +72,11 @@ extension AlertmanagerView {
             else { return false }
             let escalation = index < watches.endIndex ? watches[index]?.escalation : nil
             // If the group has no watch yet, as on a new node, assume that all steps are due.
-            let steps =
-                escalation?.running(of: entry.route, settings).filter { $0.dueAt <= now }.map(\.step)
-                ?? entry.route.escalation
-            return ([entry.route.receiver] + steps.map(\.receiver)).contains { name in
-                (settings.schedule(named: name)?.participant(at: now) ?? name).sameBytes(as: id.receiver)
-            }
+            let steps: [Escalation.RunningStep] =
+                escalation?.running(of: entry.route, settings).filter { $0.dueAt <= now }
+                ?? settings.steps(of: entry.route, allDueAt: now)
+            let own: String = settings.asSchedule(entry.route.receiver).participant(at: now)
+            return ([own] + steps.map { $0.person(at: now) }).contains(where: id.receiver.sameBytes)
         }
     }
 

@@ -18,8 +18,13 @@ package struct Escalation: Sendable, Hashable {
         package var step: EscalationStep
         package var since: Timestamp
         var reason: NotifyReason
+        /// What decides whom the step pages, or nil if it pages its receiver itself.
+        var schedule: Schedule?
 
         package var dueAt: Timestamp { since + step.after }
+
+        /// The step's receiver, its stand-in, or the participant who is on call for it.
+        func person(at moment: Timestamp) -> String { schedule?.participant(at: moment) ?? step.receiver }
     }
 
     /// A request to "escalate now", which makes steps with `if: unacknowledged` due early.

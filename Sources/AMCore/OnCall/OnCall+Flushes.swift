@@ -63,14 +63,14 @@ extension OnCall {
         for due in steps where due.dueAt <= now.wall {
             let name = due.step.receiver
             let role = Delivery.Role.step(named: name, since: due.since, dueAt: due.dueAt, due.reason)
-            let receiver = tables.recipient(name, of: route, at: now.wall)
+            let receiver = route.recipient(named: due.person(at: now.wall))
             // The person who escalated is skipped only if nothing new has happened since their request.
             if due.isPassedOver(for: receiver, among: steps, tables.settings),
                 !hasNews(since: due.dueAt, in: flush, marks)
             {
                 continue
             }
-            wanted.append(.init(receiver: receiver, role: role))
+            wanted.append(.init(receiver: receiver, role: role, schedule: due.schedule))
         }
         for receiver in route.recipients where awaitsResolvedNotification(receiver, flush, tables) {
             wanted.append(.init(receiver: receiver, role: .former))
@@ -80,7 +80,7 @@ extension OnCall {
         let due = paged.flatMap(\.delayed).filter { $0.dueAt <= now.wall }.sorted { $0.dueAt < $1.dueAt }
         var listed = Set<ByteKey>()
         return wanted.filter { listed.insert(ByteKey($0.receiver.name)).inserted }.map {
-            FlushPlan.Recipient(receiver: $0.receiver, role: $0.role, due: due)
+            FlushPlan.Recipient(receiver: $0.receiver, role: $0.role, schedule: $0.schedule, due: due)
         }
     }
 

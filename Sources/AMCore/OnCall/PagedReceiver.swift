@@ -8,7 +8,7 @@ internal import AMText
 struct PagedReceiver {
     /// The receiver as the route or the step names it.
     let name: String
-    /// That receiver, or the participant who is on call for it.
+    /// That receiver, its stand-in, or the participant who is on call for it.
     let receiver: Receiver
     /// When the escalation reached the participant: at the first page, or at a later handover.
     private let beganAt: Timestamp
@@ -23,10 +23,9 @@ struct PagedReceiver {
     ///   - cameAt: When the escalation reached the named receiver.
     ///   - moment: Decides who is on call. Not before `cameAt`.
     fileprivate init(
-        of name: String, on route: RouteTable.Entry, _ settings: Settings, since: Timestamp,
+        of name: String, by schedule: Schedule?, on route: RouteTable.Entry, since: Timestamp,
         cameAt: Timestamp, at moment: Timestamp
     ) {
-        let schedule = settings.schedule(named: name)
         self.name = name
         receiver = route.recipient(named: schedule?.participant(at: moment) ?? name)
         let handover: Timestamp? = schedule?.lastHandover(
@@ -71,13 +70,14 @@ extension Escalation {
     {
         guard route.hasDelays, let since = unacknowledgedSince else { return [] }
         let name = route.receiver.name
-        var own = PagedReceiver(of: name, on: route, settings, since: since, cameAt: since, at: moment)
+        var own = PagedReceiver(
+            of: name, by: settings.schedule(named: name), on: route, since: since, cameAt: since, at: moment)
         own.setFailedAt(from: failures)
         return [own]
             + running(of: route.route, settings).filter { $0.dueAt <= moment }.map { due in
                 let name = due.step.receiver
                 return PagedReceiver(
-                    of: name, on: route, settings, since: due.since, cameAt: due.dueAt, at: moment)
+                    of: name, by: due.schedule, on: route, since: due.since, cameAt: due.dueAt, at: moment)
             }
     }
 }

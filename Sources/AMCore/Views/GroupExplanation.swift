@@ -86,9 +86,7 @@ extension AlertmanagerView {
 
     private func escalatedTo(_ group: GroupIndex, _ route: Route, at now: Timestamp) -> [String] {
         guard group < watches.endIndex, let escalation = watches[group]?.escalation else { return [] }
-        return escalation.running(of: route, settings).filter { $0.dueAt <= now }.map {
-            settings.schedule(named: $0.step.receiver)?.participant(at: now) ?? $0.step.receiver
-        }
+        return escalation.running(of: route, settings).filter { $0.dueAt <= now }.map { $0.person(at: now) }
     }
 
     private func escalatingSince(_ group: GroupIndex, _ route: RouteTable.Entry) -> Timestamp? {

@@ -18,8 +18,8 @@ package struct RouteTable: Sendable {
         /// Positions of its children in order.
         package var children: [Int]
         package var receiver: Receiver
-        /// The route's receiver, the receivers of its escalation steps, and the participants and stand-ins of
-        /// any schedules among them.
+        /// The route's receiver, the receivers of its escalation steps and their stand-ins, and the
+        /// participants and stand-ins of any schedules among them.
         package var recipients: [Receiver] = []
         /// Whether the route or its receivers use an on-call feature: a schedule, escalation steps, `after`,
         /// `notify_when_unmuted`, `notify_acknowledged`, `notify_silenced` or `notify_resolved_when_muted`.
@@ -83,8 +83,8 @@ package struct RouteTable: Sendable {
     }
 
     private mutating func compareRoutesWithEqualKeys(_ settings: Settings) {
-        func participants(_ name: String) -> [ByteKey] {
-            (settings.schedule(named: name)?.participantsAndStandIns ?? [name]).map(ByteKey.init)
+        func participants(_ name: String, _ schedule: (String) -> Schedule?) -> [ByteKey] {
+            (schedule(name)?.participantsAndStandIns ?? [name]).map(ByteKey.init)
         }
         guard entries.contains(where: \.tracksUnacknowledgedTime) else { return }
         let byKey = Dictionary(grouping: entries.indices) { ByteKey(entries[$0].key) }
@@ -100,8 +100,13 @@ package struct RouteTable: Sendable {
                 + timed.filter { entries[$0].route.escalation.isEmpty }
             for (number, i) in numbered.enumerated() {
                 entries[i].escalationNumber = number
-                let steps = Set(entries[i].route.escalation.flatMap { participants($0.receiver) })
-                let others = alike.filter { $0 != i }.flatMap { participants(entries[$0].receiver.name) }
+                let steps = Set(
+                    entries[i].route.escalation.flatMap {
+                        participants($0.receiver, settings.schedule(ofStepTo:))
+                    })
+                let others = alike.filter { $0 != i }.flatMap {
+                    participants(entries[$0].receiver.name, settings.schedule(named:))
+                }
                 shared.formUnion(steps.intersection(others))
             }
             for i in alike { entries[i].sharedReceivers = shared }
@@ -111,10 +116,8 @@ package struct RouteTable: Sendable {
     private mutating func addRecipients(_ settings: Settings, _ receivers: [ByteKey: Receiver]) {
         for i in entries.indices {
             var names = entries[i].route.receiverNames(settings.schedules)
-            if !settings.schedules.isEmpty {
-                let overrides = entries[i].route.addressees.flatMap {
-                    settings.schedule(named: $0)?.overrides ?? []
-                }
+            if !settings.schedules.isEmpty || !settings.absencesFromSteps.isEmpty {
+                let overrides: [Override] = settings.schedules(of: entries[i].route).flatMap(\.overrides)
                 for name in overrides.map(\.standIn) where !names.contains(where: name.sameBytes) {
                     names.append(name)
                 }

@@ -10,6 +10,9 @@ package struct Settings: Sendable {
     package var receivers: [Receiver]
     /// The schedules: those of `receivers` that have `on_call`, and therefore no integrations.
     package var schedules: [Schedule] = []
+    /// For each person whom a step names and who is away at some time, a schedule with their name, with them as
+    /// its only participant and with their absences. The engine fills them in from its silences.
+    package var absencesFromSteps: [Schedule] = []
     /// The keys that sign links and buttons, or nil if there are none. They are loaded with the
     /// configuration.
     package var ackKeys: AckKeys?

@@ -4,7 +4,7 @@ internal import AMText
 
 /// Swaps, and previews of overrides.
 enum ShiftChangeEndpoint {
-    /// POST /api/amserver/v1/oncall/preview: which shifts an override would hand over.
+    /// POST /api/amserver/v1/oncall/preview: which shifts and steps an override would hand over.
     static func preview(_ call: inout EndpointCall) -> WebAction {
         let permission = call.caller.silences
         return PostedObject.read(call.request, name: "override") { (body, context) throws(APIError) in
@@ -24,7 +24,8 @@ enum ShiftChangeEndpoint {
             do throws(ShiftSwap.Failure) {
                 let preview = try OverridePreview(draft, in: context.view, at: context.now.wall)
                 return response(
-                    preview.transfers.map { object($0.shift, previous: $0.previous) }, preview.warnings)
+                    preview.transfers.map { object($0.shift, previous: $0.previous) }, preview.warnings,
+                    steps: preview.stepTransfers.map { object($0.shift, previous: $0.previous) })
             } catch {
                 return response(error)
             }
@@ -92,12 +93,15 @@ enum ShiftChangeEndpoint {
         response(swap.result.map { object($0) }, swap.warnings, id: id)
     }
 
-    private static func response(_ shifts: [JSONObject], _ warnings: [String], id: String? = nil)
+    private static func response(
+        _ shifts: [JSONObject], _ warnings: [String], steps: [JSONObject] = [], id: String? = nil
+    )
         -> HTTPResponse
     {
         var out = JSONObject()
         if let id { out.text("id", id) }
         out.objects("shifts", shifts)
+        if !steps.isEmpty { out.objects("steps", steps) }
         out.texts("warnings", warnings)
         return Responses.json(200, out.body())
     }

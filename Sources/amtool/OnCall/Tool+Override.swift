@@ -17,7 +17,10 @@ extension ToolCommand {
             flags: [
                 .string("receiver", \.receiver, help: "Take the shifts of this schedule.").short("r"),
                 .string(
-                    "for", \.member, help: "Take all shifts of this person, also those that they took over."),
+                    "for", \.member,
+                    help:
+                        "Take all shifts of this person, also those that they took over. Without --receiver, also their escalation steps."
+                ),
                 .string(
                     "start", \.start,
                     help: "From this time: \(timeForms). Default: now."),

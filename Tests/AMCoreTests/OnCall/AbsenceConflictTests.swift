@@ -36,17 +36,21 @@ struct AbsenceConflictTests {
     }
 
     @Test(arguments: [
-        (SilenceDraft.override(by: "team", of: nil, for: "two", 0...900), true),
-        (.override(by: "team", of: "rota", for: "two", 0...900), true),
-        // `all` has no shifts.
-        (.override(by: "team", of: nil, for: "all", 0...900), true),
+        (SilenceDraft.override(by: "team", of: "rota", for: "two", 0...900), true),
+        // The stand-in gets the step.
+        (.override(by: "team", of: nil, for: "two", 0...250), false),
+        (.override(by: "team", of: nil, for: "all", 0...900), false),
         // No step names `one`, and the route with the steps does not use `second`.
-        (.override(by: "team", of: nil, for: "one", 0...900), false),
+        (.override(by: "team", of: "rota", for: "one", 0...900), false),
         (.override(by: "team", of: "second", for: "two", 0...900), false),
         // Nobody is away.
-        (.override(by: "two", of: nil, for: "two", 0...900), false), (.override(by: "team", 0...900), false),
+        (.override(by: "two", of: nil, for: "two", 0...900), false),
+        (.override(by: "two", for: "two", 0...900), false),
+        (.override(by: "team", 0...900), false),
     ])
-    func `the author of an absence is warned if a step names the person`(draft: SilenceDraft, warns: Bool)
+    func `the author of an absence is warned if a step still pages the person`(
+        draft: SilenceDraft, warns: Bool
+    )
         throws
     {
         let scene = EngineScene(
@@ -57,9 +61,8 @@ struct AbsenceConflictTests {
                 == (warns ? 1 : 0))
     }
 
-    @Test(arguments: [("two", "two"), ("lead", "team")])
-    func `a schedule with one participant lets the stand-in take the step`(step: String, paged: String) throws
-    {
+    @Test(arguments: ["two", "lead"])
+    func `the stand-in takes a step to the person or to their schedule`(step: String) throws {
         var settings = Settings.rotating(steps: [.to(step, after: 50)])
         settings.receivers.append(Receiver(name: "lead"))
         settings.schedules.append(Schedule(name: "lead", rotations: [Rotation(participants: ["two"])]))
@@ -67,8 +70,8 @@ struct AbsenceConflictTests {
         let draft = SilenceDraft.override(by: "team", of: nil, for: "two", 0...900)
         let warnings = try OverridePreview(draft, in: scene.value.view(), at: scene.now.wall).warnings
         scene.set(draft, at: 0)
-        #expect(scene.pages(until: 100) == ["60 \(paged) +A not acknowledged"])
-        #expect(warnings.contains { $0.contains("is still paged") } == (paged == "two"))
+        #expect(scene.pages(until: 100) == ["60 team +A not acknowledged"])
+        #expect(!warnings.contains { $0.contains("is still paged") })
     }
 
     @Test func `an absence whose stand-in has left is one problem, until the stand-in returns`() {

@@ -61,7 +61,7 @@ extension Escalation {
             let isRequested = if case .escalated = step.reason { true } else { false }
             guard isRequested || step.dueAt <= now else { return nil }
             return .init(
-                receiver: tables.recipient(step.step.receiver, of: route, at: now), dueAt: step.dueAt)
+                receiver: route.recipient(named: step.person(at: now)), dueAt: step.dueAt)
         }
     }
 }
@@ -78,8 +78,7 @@ extension Escalation.RunningStep {
         else { return false }
         return steps.contains { other in
             other.reason == reason && other.dueAt >= dueAt
-                && !settings.asSchedule(other.step.receiver).participant(at: other.dueAt).sameBytes(
-                    as: receiver.name)
+                && !other.person(at: other.dueAt).sameBytes(as: receiver.name)
         }
     }
 }

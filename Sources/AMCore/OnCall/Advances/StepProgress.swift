@@ -4,7 +4,7 @@ internal import AMText
 /// covers only the steps with `if: unacknowledged`.
 struct StepProgress {
     struct Step {
-        /// The step's receiver or, if that is a schedule, the participant who is on call.
+        /// The step's receiver, its stand-in, or the participant who is on call for it.
         var person: String
         var after: GoDuration
         /// When it is or was due, or nil if an acknowledgement came first.
@@ -31,13 +31,13 @@ struct StepProgress {
         steps = escalation.running(of: route, settings).filter { $0.step.condition == .unacknowledged }.map {
             one in
             Step(
-                person: settings.person(for: one.step.receiver, at: now), after: one.step.after,
+                person: one.person(at: now), after: one.step.after,
                 dueAt: one.dueAt,
                 author: escalation.advances.first { $0.at == one.dueAt && one.since < $0.at }?.author)
         }
         pagedForFailure = escalation.running(of: route, settings)
             .filter { $0.step.condition == .failed && $0.dueAt <= now }
-            .map { settings.person(for: $0.step.receiver, at: now) }
+            .map { $0.person(at: now) }
     }
 
     /// For a group whose escalation an acknowledgement has ended.
@@ -46,12 +46,13 @@ struct StepProgress {
         onCall = settings.person(for: route.receiver, at: now)
         // A person who is in two steps was paged by the first.
         var listed: Set = [onCall]
-        steps = route.escalation.filter { $0.condition == .unacknowledged }.sorted { $0.after < $1.after }.map
-        {
-            let person = settings.person(for: $0.receiver, at: now)
-            return Step(
-                person: person, after: $0.after, dueAt: listed.insert(person).inserted ? pagedAt(person) : nil
-            )
+        let people: [String] = settings.steps(of: route, if: .unacknowledged, allDueAt: now).map {
+            $0.person(at: now)
+        }
+        steps = zip(route.steps(if: .unacknowledged), people).map { step, person in
+            Step(
+                person: person, after: step.after,
+                dueAt: listed.insert(person).inserted ? pagedAt(person) : nil)
         }
     }
 

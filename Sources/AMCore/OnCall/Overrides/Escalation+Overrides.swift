@@ -1,44 +1,99 @@
 internal import AMText
 
-/// An override can make an escalation step page the same person who has already failed to respond. The next
-/// step is then brought forward.
+/// Overrides decide whom an escalation step pages. That can be the same person who has already failed to
+/// respond. The next step is then brought forward.
 extension Escalation {
-    /// Returns the steps of a route whose timers have started, in the order in which they are due. If a step
-    /// pages nobody new because of an override, the next step with the same condition becomes due at the same
-    /// time.
+    /// Returns the steps of a route whose timers have started, in the order in which they are due.
     func running(of route: Route, _ settings: Settings) -> [RunningStep] {
-        var steps = running(route.escalation)
-        guard steps.count > 1, settings.hasOverrides else { return steps }
-        for i in steps.indices {
-            let condition = steps[i].step.condition
-            guard let next = steps[(i + 1)...].firstIndex(where: { $0.step.condition == condition }),
-                settings.isRedundantByOverride(steps[i], after: steps[..<i], of: route)
-            else { continue }
-            steps[next].step.after = steps[i].step.after
-            steps.insert(steps.remove(at: next), at: i + 1)
-        }
-        return steps
+        settings.applyingOverrides(to: running(route.escalation), of: route)
     }
 }
 
 extension Settings {
-    var hasOverrides: Bool { schedules.contains { !$0.overrides.isEmpty } }
+    /// Returns `Route.steps(if:)` as if all were due at `moment`, which shows whom they would page then.
+    func steps(of route: Route, if condition: EscalationStep.Condition, allDueAt moment: Timestamp)
+        -> [Escalation.RunningStep]
+    {
+        let steps: [Escalation.RunningStep] = route.steps(if: condition).map {
+            let step = EscalationStep(receiver: $0.receiver, after: .zero, condition: condition)
+            return Escalation.RunningStep(step: step, since: moment, reason: .notAcknowledged)
+        }
+        return applyingOverrides(to: steps, of: route)
+    }
 
-    /// Whether overrides make a step redundant. That is so if the route or an earlier step has already paged
-    /// the step's person, and without overrides the step would page somebody new. The check uses the time at
-    /// which the step is due, so the result does not change later.
+    /// The same for all conditions, one after the other.
+    func steps(of route: Route, allDueAt moment: Timestamp) -> [Escalation.RunningStep] {
+        EscalationStep.Condition.allCases.flatMap { steps(of: route, if: $0, allDueAt: moment) }
+    }
+
+    fileprivate func applyingOverrides(to running: [Escalation.RunningStep], of route: Route)
+        -> [Escalation.RunningStep]
+    {
+        var steps: [Escalation.RunningStep] = running
+        for i in steps.indices { steps[i].schedule = schedule(ofStepTo: steps[i].step.receiver) }
+        guard !steps.isEmpty, hasOverrides else { return steps }
+        for i in steps.indices {
+            let condition = steps[i].step.condition
+            guard let next = steps[(i + 1)...].firstIndex(where: { $0.step.condition == condition }),
+                isRedundantByOverride(steps[i], after: steps[..<i], of: route)
+            else { continue }
+            steps[next].step.after = steps[i].step.after
+            steps.insert(steps.remove(at: next), at: i + 1)
+        }
+        // Page a person who is away rather than nobody. Go backwards, so that only the last of them is woken.
+        // Scene: `of two absent people whose stand-in is on call, only the last is paged`
+        for i in steps.indices.reversed() where namesAbsentPerson(steps[i]) {
+            let rest: [Int] = steps.indices[i...].filter {
+                steps[$0].step.condition == steps[i].step.condition
+            }
+            if rest.allSatisfy({ reachesNobodyNew(steps[$0], after: steps[..<$0], of: route) }) {
+                steps[i].schedule = nil
+            }
+        }
+        return steps
+    }
+
+    private var hasOverrides: Bool {
+        !absencesFromSteps.isEmpty || schedules.contains { !$0.overrides.isEmpty }
+    }
+
+    private func namesAbsentPerson(_ step: Escalation.RunningStep) -> Bool {
+        schedule(named: step.step.receiver) == nil
+            && !step.person(at: step.dueAt).sameBytes(as: step.step.receiver)
+    }
+
+    /// Whether a step reaches nobody new because of overrides: its person is away, or it would page somebody
+    /// new without them.
     func isRedundantByOverride(
         _ step: Escalation.RunningStep, after earlier: ArraySlice<Escalation.RunningStep>, of route: Route
     ) -> Bool {
-        let notified = [(route.receiver, step.since)] + earlier.map { ($0.step.receiver, $0.dueAt) }
-        func reachesNobodyNew(_ schedule: (String) -> Schedule) -> Bool {
-            let participant = schedule(step.step.receiver).participant(at: step.dueAt)
-            return notified.contains { name, since in
-                schedule(name).gives(participant, shiftFrom: since, to: step.dueAt)
+        guard reachesNobodyNew(step, after: earlier, of: route) else { return false }
+        return namesAbsentPerson(step)
+            || !reachesNobodyNew(step, after: earlier, of: route) {
+                Schedule(name: $0.name, rotations: $0.rotations)
             }
-        }
-        return reachesNobodyNew(asSchedule)
-            && !reachesNobodyNew { Schedule(name: $0, rotations: asSchedule($0).rotations) }
+    }
+
+    /// Whether the route or an earlier step has already paged the step's person. The check uses the time at
+    /// which the step is due, so the result does not change later.
+    /// - Parameter change: Is applied to each schedule first.
+    private func reachesNobodyNew(
+        _ step: Escalation.RunningStep, after earlier: ArraySlice<Escalation.RunningStep>, of route: Route,
+        change: (Schedule) -> Schedule = { $0 }
+    ) -> Bool {
+        let person: String = change(step.schedule ?? asSchedule(step.step.receiver)).participant(
+            at: step.dueAt)
+        let notified: [(Schedule, Timestamp)] =
+            [(asSchedule(route.receiver), step.since)]
+            + earlier.map { ($0.schedule ?? asSchedule($0.step.receiver), $0.dueAt) }
+        return notified.contains { change($0).gives(person, shiftFrom: $1, to: step.dueAt) }
+    }
+}
+
+extension Route {
+    /// The steps with one condition, in the order of their times.
+    func steps(if condition: EscalationStep.Condition) -> [EscalationStep] {
+        escalation.filter { $0.condition == condition }.sorted { $0.after < $1.after }
     }
 }
 

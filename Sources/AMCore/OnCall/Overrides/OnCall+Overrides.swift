@@ -2,7 +2,7 @@ internal import AMText
 
 /// A change of the overrides can cause a handover now, or move the next one.
 extension OnCall {
-    /// Reviews the watched groups whose routes name one of these on-call receivers.
+    /// Reviews the watched groups whose routes name one of these receivers.
     mutating func overridesChanged(of names: Set<ByteKey>, _ tables: Tables) {
         let isConcerned = tables.routes.entries.map {
             $0.route.addressees.contains { names.contains(ByteKey($0)) }

@@ -71,6 +71,7 @@ extension Settings {
             return ["The override is ignored: \(cause)."] + conflicts
         }
         return conflicts
-            + [namedStepWarning(about: stored), warning(about: stored, in: range)].compactMap(\.self)
+            + [namedStepWarning(about: stored, in: range), warning(about: stored, in: range)].compactMap(
+                \.self)
     }
 }

@@ -35,7 +35,7 @@ package struct OverridePreview: Sendable {
     /// Whole sentences: who would be on call or paged while away, and then the earliest warning for each stand-in.
     package var warnings: [String] {
         var warned = Set<String>()
-        let steps: [String] = posted.filter { !range(of: $0).isEmpty }.compactMap(after.namedStepWarning)
+        let steps: [String] = posted.compactMap { after.namedStepWarning(about: $0, in: range(of: $0)) }
         return conflicts.map(\.warning) + steps
             + posted.sorted { $0.startsAt < $1.startsAt }.compactMap { part in
                 guard !warned.contains(part.standIn),
@@ -69,6 +69,14 @@ package struct OverridePreview: Sendable {
     package var transfers: [ShiftTransfer] {
         zip(before.schedules, after.schedules).flatMap { old, new in
             ShiftTransfer.all(from: old, to: new, in: posted.filter { $0.concerns(new) }.map(range(of:)))
+        }.sorted { $0.shift.startsAt < $1.shift.startsAt }
+    }
+
+    /// The steps that name a person and change hands, by their start. The `schedule` of each is the receiver
+    /// of the step's route.
+    package var stepTransfers: [ShiftTransfer] {
+        after.routesWithDistinctSteps.flatMap { route in
+            posted.flatMap { ShiftTransfer.all(ofStepsOf: route, from: before, to: after, in: range(of: $0)) }
         }.sorted { $0.shift.startsAt < $1.shift.startsAt }
     }
 

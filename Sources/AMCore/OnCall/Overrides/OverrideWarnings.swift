@@ -47,7 +47,7 @@ extension Settings {
     /// - Parameter posted: One of the overrides of these settings.
     func warning(about posted: Override, in range: Range<Timestamp>) -> String? {
         guard !range.isEmpty else { return nil }
-        let concerned = schedules.filter(posted.concerns)
+        let concerned = (schedules + absencesFromSteps).filter(posted.concerns)
         let moments = Schedule.divide(range, by: concerned).map(\.lowerBound)
         if let text = concerned.lazy.compactMap({ $0.redirectionWarning(of: posted, at: moments) }).first {
             return text
@@ -61,8 +61,7 @@ extension Settings {
         if !hasShift, let replaced = posted.replaced, range.upperBound == posted.endsAt {
             return "\(Quote.quote(replaced)) has no shift in this time, so the override changes nothing."
         }
-        var seen = Set<[String]>()
-        for route in allRoutes where !route.escalation.isEmpty && seen.insert(route.addressees).inserted {
+        for route in routesWithDistinctSteps {
             guard concerned.contains(where: { route.addressees.contains(where: $0.name.sameBytes) }) else {
                 continue
             }
@@ -71,19 +70,39 @@ extension Settings {
         return nil
     }
 
-    /// Returns a warning if an escalation step names the person who is away. An absence moves only shifts, so
-    /// that step still pages them. An absence from one schedule concerns only the routes that use it.
-    func namedStepWarning(about absence: Override) -> String? {
-        // People who name themselves as their stand-in are back for that time.
-        guard let person = absence.replaced, !person.sameBytes(as: absence.standIn) else { return nil }
-        let route: Route? = (allRoutes + implicitRoutes).first { route in
-            route.escalation.contains { $0.receiver.sameBytes(as: person) }
-                && absence.receiver.map { route.addressees.contains(where: $0.sameBytes) } != false
+    /// Returns a warning if an escalation step still pages the person who is away.
+    func namedStepWarning(about absence: Override, in range: Range<Timestamp>) -> String? {
+        guard let person = absence.replaced else { return nil }
+        for route in routesWithDistinctSteps
+        where route.escalation.contains(where: { $0.receiver.sameBytes(as: person) }) {
+            for moment in Schedule.divide(range, by: schedules(of: route)).map(\.lowerBound) {
+                guard
+                    steps(of: route, allDueAt: moment).contains(where: {
+                        $0.person(at: moment).sameBytes(as: person)
+                    }),
+                    let cause = cause(ofStepTo: person, despite: absence, on: route, at: moment)
+                else { continue }
+                return
+                    "From \(moment.rfc3339(fractionDigits: 0)), \(Quote.quote(person)) is still paged by an "
+                    + "escalation step of \(Quote.quote(route.receiver)), because \(cause)."
+            }
         }
-        guard let route else { return nil }
-        let name: String = Quote.quote(person)
-        return "\(name) is still paged by an escalation step of \(Quote.quote(route.receiver)), because an "
-            + "absence covers only shifts. Let the step name a schedule whose only participant is \(name)."
+        return nil
+    }
+
+    /// Why a step pages a person during their absence, or nil if that is meant.
+    private func cause(
+        ofStepTo person: String, despite absence: Override, on route: Route, at moment: Timestamp
+    ) -> String? {
+        if let standIn = schedule(ofStepTo: person)?.participant(at: moment), !standIn.sameBytes(as: person) {
+            return "\(Quote.quote(standIn)) is notified before it and no later step reaches anybody else"
+        }
+        // People who name themselves as their stand-in are back for that time. An absence from one schedule
+        // concerns only the routes that use it.
+        guard let name = absence.receiver, !person.sameBytes(as: absence.standIn),
+            route.addressees.contains(where: name.sameBytes)
+        else { return nil }
+        return "an override that names a schedule covers only its shifts"
     }
 
     /// Returns a warning for the first time at which a step would notify the override's stand-in a second
@@ -91,18 +110,11 @@ extension Settings {
     private func redundantStepWarning(of route: Route, by posted: Override, in range: Range<Timestamp>)
         -> String?
     {
-        let ordered = route.escalation.sorted { $0.after < $1.after }
-        for moment in Schedule.divide(range, by: route.addressees.compactMap(schedule)).map(\.lowerBound) {
+        for moment in Schedule.divide(range, by: schedules(of: route)).map(\.lowerBound) {
             for condition in EscalationStep.Condition.allCases {
-                // Treat all steps with this condition as due at `moment`.
-                let steps = ordered.filter { $0.condition == condition }.map {
-                    let step = EscalationStep(receiver: $0.receiver, after: .zero, condition: condition)
-                    return Escalation.RunningStep(step: step, since: moment, reason: .notAcknowledged)
-                }
+                let steps = steps(of: route, if: condition, allDueAt: moment)
                 for (i, running) in steps.enumerated() {
-                    guard
-                        asSchedule(running.step.receiver).participant(at: moment).sameBytes(
-                            as: posted.standIn),
+                    guard running.person(at: moment).sameBytes(as: posted.standIn),
                         isRedundantByOverride(running, after: steps[..<i], of: route)
                     else { continue }
                     let (start, name) = (

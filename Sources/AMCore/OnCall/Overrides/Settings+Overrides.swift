@@ -8,6 +8,14 @@ extension Settings {
         return below(route)
     }
 
+    /// The first route for each combination of a receiver and the receivers of steps, implicit routes last.
+    var routesWithDistinctSteps: [Route] {
+        var seen = Set<[String]>()
+        return (allRoutes + implicitRoutes).filter {
+            !$0.escalation.isEmpty && seen.insert($0.addressees).inserted
+        }
+    }
+
     /// The receivers that may cover shifts: those that have integrations and that a route can reach. The
     /// integrations of other receivers are never built.
     var possibleStandIns: Set<ByteKey> {
@@ -49,7 +57,15 @@ extension Settings {
             : "no route reaches \(name), neither directly nor through a step or a rotation"
     }
 
-    /// Gives each on-call receiver the overrides that apply to it and that the configuration allows.
+    /// The receivers that are named by a step and are no schedules, sorted. The steps of manual pages count too.
+    var peopleInSteps: [String] {
+        let steps: [EscalationStep] = allRoutes.flatMap(\.escalation) + stepsByReceiver.values.joined()
+        return Set(steps.map { ByteKey($0.receiver) }).map(\.text).filter { schedule(named: $0) == nil }
+            .sorted { $0.precedesByBytes($1) }
+    }
+
+    /// Gives each on-call receiver and each step the overrides that apply to it and that the configuration
+    /// allows.
     package mutating func apply(_ overrides: [Override]) {
         let eligible = overrides.isEmpty ? [] : possibleStandIns
         var (valid, ignoredAbsences) = ([Override](), [Override]())
@@ -65,5 +81,11 @@ extension Settings {
             let schedule = schedules[i]
             schedules[i].ignoredAbsences = ignoredAbsences.filter { $0.concerns(schedule) }
         }
+        let absences: [Schedule] = (valid.isEmpty ? [] : peopleInSteps).map { name in
+            var schedule: Schedule = asSchedule(name)
+            schedule.choose(from: valid)
+            return schedule
+        }
+        absencesFromSteps = absences.filter { !$0.overrides.isEmpty }
     }
 }

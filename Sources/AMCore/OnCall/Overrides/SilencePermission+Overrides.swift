@@ -1,9 +1,9 @@
 internal import AMText
 
 /// An override takes pages away from somebody, as a silence does. So a client that may silence only some
-/// alerts may override only the on-call receivers that get no other alerts. Below, a route is the client's
-/// *own* if the client may silence all of its alerts, and a receiver is its own if only such routes lead to
-/// it.
+/// alerts may override only the on-call receivers and steps that get no other alerts. Below, a route is the
+/// client's *own* if the client may silence all of its alerts, and a receiver is its own if only such routes
+/// lead to it.
 extension SilencePermission {
     /// Why the client may not create or change an override, or nil if it may.
     /// - Parameter isStored: Whether the override exists already. If so, its stand-in is not checked.
@@ -12,18 +12,28 @@ extension SilencePermission {
         let confinement =
             "your silence permission is limited to \(scopes.map(\.listText).joined(separator: " or ")): "
         let paths = paths(of: settings)
-        var concerned = settings.schedules.filter { schedule in
+        func isConcerned(_ schedule: Schedule) -> Bool {
             // Another team may make the replaced person a stand-in in its own schedule. A stored override
             // then concerns that schedule too, and its author could no longer end it. So check only the
             // schedules in which the replaced person is a participant.
             candidate.concerns(schedule)
                 && (!isStored || candidate.replaced.map(schedule.hasParticipant) != false)
-        }.map(\.name)
-        // If no schedule is left, for example after a configuration change, check the receiver that the
+        }
+        var concerned: [String] = settings.schedules.filter(isConcerned).map(\.name)
+        let steps: [String] = settings.peopleInSteps.filter { name in
+            paths[ByteKey(name)]?.areStepsOwn != nil
+                && isConcerned(settings.schedule(ofStepTo: name) ?? settings.asSchedule(name))
+        }
+        // If nothing is left, for example after a configuration change, check the receiver that the
         // override names.
-        if concerned.isEmpty { concerned = [candidate.receiver ?? ""] }
+        if concerned.isEmpty, steps.isEmpty { concerned = [candidate.receiver ?? ""] }
         if let name = concerned.first(where: { !owns($0, paths) }) {
             return confinement + "not every route to \(Quote.quote(name)) pins these labels to such values"
+        }
+        if let name = steps.first(where: { paths[ByteKey($0)]?.areStepsOwn == false }) {
+            return confinement
+                + "not every route with a step to \(Quote.quote(name)) pins these labels to such values; "
+                + "name a schedule to hand over only its shifts"
         }
         if isStored || people(paths, settings).contains(ByteKey(candidate.standIn)) { return nil }
         return confinement
@@ -60,6 +70,7 @@ extension SilencePermission {
                 let isOwn = allows(matchers, to: name)
                 paths.areAllOwn = paths.areAllOwn && isOwn
                 paths.hasOwnRoute = paths.hasOwnRoute || (isOwn && i == 0)
+                if i > 0 { paths.areStepsOwn = paths.areStepsOwn != false && isOwn }
                 all[ByteKey(name)] = paths
             }
             for child in route.children { visit(child, below: matchers) }
@@ -98,4 +109,6 @@ private struct Paths {
     var areAllOwn = true
     /// Whether it is the receiver of one of the client's routes, and not only of a step.
     var hasOwnRoute = false
+    /// Like `areAllOwn`, but only for the routes that name the receiver in a step. Nil if there are none.
+    var areStepsOwn: Bool?
 }

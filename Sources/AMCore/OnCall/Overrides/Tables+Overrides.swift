@@ -1,17 +1,22 @@
 internal import AMText
 
 extension Tables {
-    /// Updates the on-call receivers and the recipients of routes from the silences that are overrides.
-    /// - Returns: The names of the on-call receivers that have changed.
+    /// Updates the on-call receivers, the steps and the recipients of routes from the silences that are
+    /// overrides.
+    /// - Returns: The names of the on-call receivers, and of the people in steps, whose overrides have changed.
     mutating func applyOverrides() -> Set<ByteKey> {
-        let before = settings.schedules
-        guard !before.isEmpty else { return [] }
+        let before: Settings = settings
         settings.apply(silences.overrides)
-        let changed = zip(before, settings.schedules).filter { $0.overrides != $1.overrides }
-        if changed.contains(where: { $0.participantsAndStandIns != $1.participantsAndStandIns }) {
+        let names: [String] = (settings.schedules + settings.absencesFromSteps + before.absencesFromSteps)
+            .map(\.name)
+        let changed: [(name: String, old: Schedule?, new: Schedule?)] = names.compactMap { name in
+            let (old, new) = (before.schedule(ofStepTo: name), settings.schedule(ofStepTo: name))
+            return old?.overrides == new?.overrides ? nil : (name, old, new)
+        }
+        if changed.contains(where: { $0.old?.participantsAndStandIns != $0.new?.participantsAndStandIns }) {
             routes = RouteTable(settings)
         }
-        return Set(changed.map { ByteKey($0.0.name) })
+        return Set(changed.map { ByteKey($0.name) })
     }
 }
 

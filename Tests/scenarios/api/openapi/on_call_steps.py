@@ -62,6 +62,7 @@ def swap(node: Client) -> None:
     node.post(OWN + "oncall/swap", body)
     node.send("POST", OWN + "oncall/swap", 409, body)
     node.post(OWN + "oncall/preview", duty["shifts"][0] | {"receiver": "duty"})
+    node.post(OWN + "oncall/preview", duty["shifts"][0] | {"member": "robot", "for": "chat"})
 
 
 def page(node: Client) -> None:
