@@ -136,7 +136,7 @@ paths:
       parameters:
         - name: AMServer-Overrides
           in: header
-          description: Lists overrides despite `--silences.hide-overrides`, and marks those that are ignored.
+          description: Also lists overrides, which are hidden by default, and marks those that are ignored.
           schema: {type: string, enum: [include]}
         - $ref: "#/components/parameters/silenceFilter"
         - $ref: "#/components/parameters/activeSilences"

@@ -79,8 +79,8 @@ extension AlertmanagerClient {
     }
 
     /// The selected silences, in the server's order. Alertmanager before version 0.34 ignores the selected
-    /// states, and returns silences in every state. Overrides are included, even with
-    /// `--silences.hide-overrides`.
+    /// states, and returns silences in every state. On-call overrides are included, which the server
+    /// hides from other clients.
     public func silences(_ query: SilenceQuery) async throws(ClientError) -> [APISilence] {
         let response = try await sendJSON(.silences, parameters: query.parameters)
         var silences: [APISilence] = []

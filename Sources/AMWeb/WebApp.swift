@@ -49,7 +49,7 @@ package struct WebOptions: Sendable {
     /// Whether `--web.ack-key-file` is given.
     package var hasAckLinks = false
     /// `--silences.hide-overrides`.
-    package var hidesOverrides = false
+    package var hidesOverrides = true
     /// `--web.external-url`, without a slash at its end.
     package var externalURL = ""
     /// The base of signed links, without a slash at its end: `--web.ack-url`, or else the external URL.

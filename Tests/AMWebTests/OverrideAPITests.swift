@@ -165,7 +165,15 @@ struct OverrideAPITests {
     ) {
         let body = #"{\#(names),"startsAt":"2026-11-21T07:00:00Z","endsAt":"2026-11-22T08:00:00Z"}"#
         #expect(text(server.respond(HTTPRequest("POST", Self.root + "/preview", json: body))).contains(part))
-        #expect(text(get("/api/v2/silences")) == "[]\n")
+        #expect(text(get("/api/amserver/v1/silences")) == "[]\n")
+    }
+
+    @Test mutating func `the list of API v2 has overrides only for a client that asks for them`() {
+        #expect(post("chat", "on_call=db").status == 200)
+        var request = HTTPRequest("GET", "/api/v2/silences")
+        #expect(text(server.respond(request)) == "[]\n")
+        request.headers = HTTPFields([.init("AMServer-Overrides", "include")])
+        #expect(text(server.respond(request)).contains("amserver_override"))
     }
 
     @Test mutating func `a preview lists the steps that change hands`() {

@@ -114,7 +114,7 @@ class Node(Server):
     def is_up(self):
         return self.process is not None and self.process.poll() is None
 
-    def quick(self, method, target, body=None):
+    def quick(self, method, target, body=None, headers=None):
         """Sends a request over a persistent connection, one for each thread. Returns (status, body)."""
         for last in (False, True):
             connection = getattr(self.lines, "connection", None)
@@ -123,7 +123,7 @@ class Node(Server):
                 connection.connect()
                 connection.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             try:
-                connection.request(method, target, body, {"Content-Type": "application/json"} if body else {})
+                connection.request(method, target, body, headers or ({"Content-Type": "application/json"} if body else {}))
                 answer = connection.getresponse()
                 return answer.status, answer.read().decode("utf-8", "replace")
             except (OSError, http.client.HTTPException) as error:
@@ -133,8 +133,8 @@ class Node(Server):
                     raise ConnectionError(str(error)) from error
         raise ConnectionError("no answer")
 
-    def get(self, target):
-        status, text = self.quick("GET", target)
+    def get(self, target, headers=None):
+        status, text = self.quick("GET", target, headers=headers)
         if status != 200:
             raise ValueError("%s answers %d: %s" % (target, status, text[:200]))
         return json.loads(text)
@@ -147,8 +147,8 @@ class Node(Server):
         return found["status"] == "ready" and len(found["peers"]) == members
 
     def silences(self):
-        """All silences by id."""
-        return {one["id"]: one for one in self.get("/api/v2/silences")}
+        """All silences by id, including overrides."""
+        return {one["id"]: one for one in self.get("/api/v2/silences", {"AMServer-Overrides": "include"})}
 
     def silence(self, identity):
         """One silence, or None."""

@@ -105,10 +105,14 @@ class Deployment(contextlib.ExitStack):
         )
 
     def silences(self, comment: str = "") -> list[Json]:
-        """Those that have not expired and whose comment contains the text."""
+        """Those that have not expired and whose comment contains the text, including overrides."""
+        status, answer = self.server.json(
+            "GET", f"{self.prefix}/api/amserver/v1/silences", None, PATIENCE / 1000
+        )
+        assert status == 200, answer
         return [
             one
-            for one in self.api("silences")
+            for one in json.loads(answer)
             if one["status"]["state"] != "expired" and comment in one["comment"]
         ]
 

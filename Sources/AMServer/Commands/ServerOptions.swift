@@ -15,7 +15,7 @@ struct ServerOptions {
     var maintenanceInterval = GoDuration.zero
     var maxSilences = 0
     var maxSilenceBytes = 0
-    var hidesOverrides = false
+    var hidesOverrides = true
     var logsSilences = false
     var alertGCInterval = GoDuration.zero
     /// Nil if `--alerts.resolve-grace` was not given.
@@ -194,7 +194,7 @@ extension ServerOptions {
             int("silences.max-per-silence-bytes", \.maxSilenceBytes, "0", "The same under another name.")
                 .hidden(),
             .toggle(
-                "silences.hide-overrides", \.hidesOverrides,
+                "silences.hide-overrides", \.hidesOverrides, default: true,
                 help:
                     "Omit on-call overrides from GET /api/v2/silences, so that expiring all silences keeps them."
                     + FlagHelp.own),

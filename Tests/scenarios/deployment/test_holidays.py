@@ -55,14 +55,14 @@ def start(machine, amserver, amtool):
 @pytest.mark.ci
 @pytest.mark.part("recipes")
 class TestOneNode:
-    @pytest.mark.parametrize("flags", [[], ["--silences.hide-overrides"]])
-    def test_only_the_flag_hides_overrides_and_only_from_other_clients(self, machine, receiver, start, flags):
+    @pytest.mark.parametrize("flags", [[], ["--silences.hide-overrides"], ["--no-silences.hide-overrides"]])
+    def test_overrides_are_hidden_by_default_from_other_clients(self, machine, receiver, start, flags):
         url, tool = start(configuration(receiver.url), *flags)
         holiday = tool(*HOLIDAY).split()[0]
         silence = tool("silence", "add", "job=db", "--comment=upgrade", "--author=lead").split()[0]
         get = machine.client().get
         listed = [one["id"] for one in get(url + "/api/v2/silences").json()]
-        assert listed == ([silence] if flags else [silence, holiday])
+        assert listed == ([silence, holiday] if "--no-silences.hide-overrides" in flags else [silence])
         for path in ("/api/amserver/v1/silences", "/api/v2/silence/" + holiday):
             assert holiday in get(url + path).text
         for command in ("oncall overrides", "silence export", "silence query --overrides"):
@@ -70,7 +70,8 @@ class TestOneNode:
 
     @pytest.mark.parametrize("restarts", [False, True])
     def test_a_holiday_whose_stand_in_leaves_is_reported(self, machine, receiver, start, restarts):
-        url, tool = start(configuration(receiver.url))
+        listing = "--no-silences.hide-overrides"
+        url, tool = start(configuration(receiver.url), listing)
         tool(*HOLIDAY)
         client = machine.client()
 
@@ -86,7 +87,7 @@ class TestOneNode:
         assert not any(reports())
         smaller = configuration(receiver.url, people=("db-1", "db-2"))
         if restarts:
-            url, tool = start(smaller)
+            url, tool = start(smaller, listing)
         else:
             machine.write("server.yml", json.dumps(smaller))
             assert client.post(url + "/-/reload").ok
@@ -125,7 +126,7 @@ def test_the_previous_release_honours_an_announced_override(machine, receiver, s
     peer, plain = f"127.0.0.1:{free_port()}", configuration(receiver.url)
     quick = "--cluster.settle-timeout=1s", "--cluster.peer-timeout=1s"
     _, old = start(plain, *quick, "--cluster.peer-name=a", name="old", program=previous, cluster=peer)
-    flags = *quick, "--cluster.peer-name=b", f"--cluster.peer={peer}", "--silences.hide-overrides"
+    flags = *quick, "--cluster.peer-name=b", f"--cluster.peer={peer}"
     _, new = start(configuration(receiver.url, notify_changes=True), *flags, cluster="127.0.0.1:0")
     new("oncall", "override", "db-3", "--for=db-1", "--duration=1h", "--author=db-1")
     eventually("the peer has the log entries", lambda: "/change/" in old("history", "--output=json"))

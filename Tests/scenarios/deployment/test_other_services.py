@@ -59,7 +59,7 @@ def test_the_group_in_slack_follows_the_schedule(machine, receiver, amserver, am
     tool = (amtool, f"--alertmanager.url={url}")
     machine.run(*tool, "oncall", "override", "engineer-2", "--receiver=on-call", "--duration=1h")
     eventually("the stand-in", lambda: slack.members == "U0000000002")
-    [override] = machine.client().get(url + "/api/v2/silences").json()
+    [override] = machine.client().get(url + "/api/amserver/v1/silences").json()
     machine.run(*tool, "silence", "expire", override["id"])
     eventually("the shift's owner", lambda: slack.members == "U0000000001")
 
