@@ -4,15 +4,26 @@ import Testing
 struct EmptyMatcherTests {
     @Test(
         arguments: ["resolve", "escalate"],
-        [["check="], ["check = "], ["check=", "pod="], ["{check=,pod=}"]])
-    func `matchers that all lack a value are rejected`(verb: String, matchers: [String]) async {
+        [
+            ["check="], ["check = "], ["check=", "pod="], ["{check=,pod=}"], ["pod=a", "check="],
+            ["Down", "check="], ["{pod=a,check=}"], [#"pod="""#, "check="], [#"{pod="",check=}"#],
+            [#"{pod="a\"",check=}"#], ["{", "check="],
+        ])
+    func `a matcher without a value is rejected`(verb: String, matchers: [String]) async {
         let machine = FakeMachine()
         let run = await machine.run(["alert", verb] + matchers)
         #expect(run.code == 1 && run.errors.hasSuffix("write 'check=\"\"'\n\n"), "\(run)")
         #expect(machine.requests.isEmpty)
     }
 
-    @Test(arguments: ["resolve", "escalate"], [[""], ["", "check="], ["", "{check=,pod=}"]])
+    @Test(arguments: ["resolve", "escalate"])
+    func `an empty pattern selects the same alerts, and is rejected too`(verb: String) async {
+        let machine = FakeMachine()
+        let run = await machine.run(["alert", verb, "pod=a", "check=~"])
+        #expect(run.code == 1 && run.errors.contains("check has no value") && machine.requests.isEmpty)
+    }
+
+    @Test(arguments: ["resolve", "escalate"], [[""], ["", "check="], ["", "pod=a"]])
     func `an empty alert name lacks a value too`(verb: String, matchers: [String]) async {
         let machine = FakeMachine()
         let run = await machine.run(["alert", verb] + matchers)
@@ -23,9 +34,9 @@ struct EmptyMatcherTests {
     @Test(
         arguments: ["resolve", "escalate"],
         [
-            [#"check="""#], [#"{check=""}"#], ["check=", #"pod="""#], ["check=", "pod=a"],
-            ["Down", "check="], ["", "pod=a"], [#"alertname="""#],
-            ["{check=,pod=a}"], ["token=YQ=="], ["check!="],
+            [#"check="""#], [#"{check=""}"#], [#"check="""#, "pod=a"], ["Down", #"check="""#],
+            [#"alertname="""#], [#"{check="",pod=""}"#], [#"check=~"""#], [#"text="a=,b=""#], ["token=YQ=="],
+            ["check!="], ["Down"],
         ])
     func `other matchers reach the server`(verb: String, matchers: [String]) async {
         let machine = FakeMachine()

@@ -74,29 +74,27 @@ extension Tool {
         return found
     }
 
-    /// Throws if every matcher is a bare `name=`. That is what an unset shell variable leaves, and it selects all
-    /// alerts without the label. Arguments that cannot be parsed are left to `filters()`.
+    /// Throws if a matcher is a bare `name=` or `name=~`. That is what an unset shell variable leaves, and it
+    /// selects the alerts without the label. Arguments that cannot be parsed are left to `filters()`.
     func rejectEmptyMatchers() throws(ToolError) {
         let parser = MatcherParser(dialect: features.dialect)
-        var all: [Matcher] = []
-        for (index, text) in options.arguments.enumerated() {
-            // An empty name is short for `alertname=`.
-            if index == 0 && text.isEmpty {
-                all.append(try Self.alertname(text))
-                continue
-            }
+        for (index, argument) in options.arguments.enumerated() {
+            // An empty name is short for `alertname=`. Parsing does not tell `name=""` from `name=`, so the
+            // explicit form is given a value first.
+            let text: String =
+                index == 0 && argument.isEmpty ? "alertname=" : argument.replacing("\"\"", with: "\"-\"")
             let parsed: Result<[Matcher], MatcherError> =
                 Self.isList(text)
                 ? parser.parseList(text, origin: .amtool).result
                 : parser.parseOne(text, origin: .amtool).result.map { [$0] }
-            let hasEmptyQuotes: Bool = zip(text, text.dropFirst()).contains { $0 == "\"" && $1 == "\"" }
-            guard !hasEmptyQuotes, case .success(let matchers) = parsed else { return }
-            all += matchers
+            guard case .success(let matchers) = parsed,
+                let bare = matchers.first(where: { $0.value.isEmpty && ($0.op == .equal || $0.op == .regexp) }
+                )
+            else { continue }
+            throw ToolError(
+                "\(bare.name) has no value; is a variable empty? "
+                    + "To select the alerts without this label, write '\(bare.description)'")
         }
-        guard let first = all.first, all.allSatisfy({ $0.op == .equal && $0.value.isEmpty }) else { return }
-        throw ToolError(
-            "\(first.name)= has no value; is a variable empty? "
-                + "To select all alerts without this label, write '\(first.description)'")
     }
 
     private static func alertname(_ text: String) throws(ToolError) -> Matcher {
