@@ -74,16 +74,17 @@ struct OnCallCommandTests {
         ("Europe/London", ["--repeat=daily Europe/London"], false), ("Etc/UTC", ["--repeat=mon"], false),
         ("Atlantic/Reykjavik", ["--repeat=mon"], false),
     ])
-    func `days without a time zone get a warning where local time is not UTC`(
-        local: String, flags: [String], warns: Bool
+    func `days without a time zone are rejected where local time is not UTC`(
+        local: String, flags: [String], isRejected: Bool
     ) async throws {
         let zones = ZoneDatabase(local: try SystemZones.database.zone(named: local)) { _ in nil }
         let machine = FakeMachine(zones: zones) { method, _, _ in
             (200, method == "POST" ? #"{"silenceID":"7"}"# : "[]")
         }
         let result = await machine.run(["silence", "add", "A", "-c", "c"] + flags)
-        #expect(result.out == "7\n")
-        #expect(warns ? result.errors.contains("in UTC, not in your local time") : result.errors.isEmpty)
+        #expect(result.out == (isRejected ? "" : "7\n") && result.code == (isRejected ? 1 : 0))
+        #expect(isRejected ? result.errors.contains("--repeat needs a time zone") : result.errors.isEmpty)
+        #expect(machine.requests.isEmpty == isRejected)
     }
 
     /// A server that lets the user silence only alerts with `team=~"db|web"`.

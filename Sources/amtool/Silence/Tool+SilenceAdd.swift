@@ -27,8 +27,8 @@ extension ToolCommand {
                 .string(
                     "repeat", \.repetition,
                     help:
-                        "Return on these days at the same times, in UTC unless a time zone follows: "
-                        + "daily, mon-fri, 'tue,thu Europe/Berlin'."
+                        "Return on these days at the same times: 'daily UTC', 'mon-fri Asia/Tokyo', "
+                        + "'tue,thu Europe/Berlin'. The time zone is required unless local time is UTC."
                 ),
                 .toggle("quiet", \.isQuiet, help: "Print the ID without a summary.").short("q"),
             ],
@@ -50,6 +50,11 @@ extension Tool {
         if options.requiresComment && options.comment.isEmpty {
             throw ToolError("comment required by config")
         }
+        if repeatsInUnexpectedZone(from: start.moment) {
+            throw ToolError(
+                "--repeat needs a time zone, because your local time is not UTC. Name one after the days, "
+                    + "as in --repeat='\(options.repetition) Europe/Berlin' or '\(options.repetition) UTC'")
+        }
         let own = [
             (SilenceAnnotation.untilResolved, options.untilResolved),
             (SilenceAnnotation.repetition, Repetition.withSingleDays(options.repetition)),
@@ -62,17 +67,12 @@ extension Tool {
         if !own.isEmpty { try await requireOnCall(client) }
         let id = try await ask { () async throws(ClientError) in try await client.post(silence) }
         if let text = SilenceContradiction.warning(about: matchers) { warn("Warning: " + text) }
-        if repeatsInUnexpectedZone(from: start.moment) {
-            warn(
-                "Warning: --repeat counts days and times in UTC, not in your local time. "
-                    + "To use a time zone, name it: --repeat='\(options.repetition) Europe/Berlin'.")
-        }
         warnOfUnchosenStart(of: silence)
         write(id + "\n")
         await noteWrites([WrittenSilence(id: id, content: silence)], client)
     }
 
-    /// Whether `--repeat` falls back to UTC although local time differs from it. London's does only in summer,
+    /// Whether `--repeat` would count in UTC although local time differs from it. London's does only in summer,
     /// when the series would shift by an hour, so each month of the next year counts.
     private func repeatsInUnexpectedZone(from start: Timestamp) -> Bool {
         if options.repetition.isEmpty || Repetition.namesZone(options.repetition) { return false }
