@@ -76,7 +76,7 @@ extension ConfigReview {
                 route.activeTimeIntervals.isEmpty ? "mute_time_intervals" : "active_time_intervals"
             found.append(
                 ReviewFinding(
-                    .note, "interval-without-effect", at: path.key(key),
+                    .warning, "interval-without-effect", at: path.key(key),
                     "these time intervals have no effect: the route takes its alerts at any hour, and "
                         + "receiver \(Quote.quote(route.receiver)) notifies nobody",
                     suggestion: route.children.isEmpty

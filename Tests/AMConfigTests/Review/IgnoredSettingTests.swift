@@ -5,7 +5,7 @@ import AMTesting
 import AMText
 import Testing
 
-/// The notes about escalation steps and time intervals that do not do what they seem to.
+/// The findings about escalation steps and time intervals that do not do what they seem to.
 struct IgnoredSettingTests {
     private static let codes = ["escalation-without-route", "interval-without-effect"]
     private static let hook = "webhook_configs: [{url: 'http://h/'}]"
@@ -43,7 +43,7 @@ struct IgnoredSettingTests {
     private static let active = "active_time_intervals"
     private static let mute = "mute_time_intervals"
 
-    /// Each row has the settings of a route below a root that notifies nobody, and the key that gets the note.
+    /// Each row has the settings of a route below a root that notifies nobody, and the key that gets the warning.
     private static let intervals: [(String, String?)] = [
         ("receiver: discard, \(active): [t]", active), ("receiver: discard, \(mute): [t]", mute),
         ("\(mute): [t]", mute), ("\(active): [t], routes: [{receiver: chat}]", active),
@@ -56,7 +56,7 @@ struct IgnoredSettingTests {
     ]
 
     @Test(arguments: intervals)
-    func `time intervals of a route that drops its alerts get a note`(route: String, key: String?) throws {
+    func `time intervals of a route that drops its alerts get a warning`(route: String, key: String?) throws {
         let text = """
             route: {receiver: discard, routes: [{matchers: [a=b], \(route)}]}
             receivers:
@@ -70,7 +70,7 @@ struct IgnoredSettingTests {
         let findings = Self.findings(try Loading.load(whole))
         let wanted: [String] = key.map { ["route.routes[0].\($0)"] } ?? []
         #expect(findings.map { "\($0.path)" } == wanted)
-        #expect(findings.allSatisfy { $0.severity == .note && $0.code == Self.codes[1] })
+        #expect(findings.allSatisfy { $0.severity == .warning && $0.code == Self.codes[1] })
     }
 
     private static func files(in path: String) throws -> [String] {
@@ -78,7 +78,7 @@ struct IgnoredSettingTests {
         return try VectorFile.list("../../" + path).flatMap { try files(in: path + "/" + $0) }
     }
 
-    @Test func `no example gets these notes`() throws {
+    @Test func `no example gets these findings`() throws {
         var checked: [String] = []
         for path in try Self.files(in: "examples") {
             // What does not load is another kind of file, such as a test suite.
