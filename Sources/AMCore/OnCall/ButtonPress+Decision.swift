@@ -41,8 +41,8 @@ extension ButtonPress {
             return .respond(PressResult(.nothingToDo, AckNotice(absence, carrier)))
         }
         let draft = linked.draft(
-            by: author.isEmpty ? linked.receiver : author, via: channel, from: now,
-            until: now + duration(for: linked.receiver, settings), sizeLimit: sizeLimit)
+            by: author.isEmpty ? settings.author(ofReceiver: linked.receiver) : author, via: channel,
+            from: now, until: now + duration(for: linked.receiver, settings), sizeLimit: sizeLimit)
         guard let draft else { return .respond(PressResult(.refused, .failed(AckNotice.noMatchers))) }
         return .submit(draft)
     }
@@ -59,10 +59,11 @@ extension ButtonPress {
 
 extension PressResult {
     /// The result of a draft that was submitted.
-    package init(_ reply: Reply, to draft: SilenceDraft) {
+    /// - Parameter name: How the notice names the draft's author, if not as recorded.
+    package init(_ reply: Reply, to draft: SilenceDraft, naming name: String? = nil) {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
         let isSpoken = draft.annotations[SilenceAnnotation.channel] == AckChannel.call.rawValue
-        var held = AckNotice.held(by: draft.createdBy, for: end - draft.startsAt, isSpoken: isSpoken)
+        var held = AckNotice.held(by: name ?? draft.createdBy, for: end - draft.startsAt, isSpoken: isSpoken)
         switch reply {
         case .silence: self.init(.acknowledged, held)
         case .inMemory:

@@ -55,9 +55,9 @@ struct AckEndpoint {
             }
             do throws(APIError) {
                 let form = try form()
-                let author = try author(in: form, page)
+                let author = LinkAuthor(try author(in: form, page), of: page.linked, context.view.settings)
                 switch form.last("action") {
-                case nil: return acknowledge(try draft(by: author, form, page), page)
+                case nil: return acknowledge(try draft(by: author.recorded, form, page), author, page)
                 case "escalate":
                     return escalate(by: author, seenAt: try form.time("shownAt"), page, context.view)
                 case "resolve": return page.resolve(page.resolvable, by: author)
@@ -75,26 +75,29 @@ struct AckEndpoint {
     /// Pages the next escalation step now.
     /// - Parameter seenAt: When the web page was rendered. If the step that it showed has been paged since,
     ///   no further step is paged. So submitting the form twice escalates only once.
-    private func escalate(by author: String, seenAt: Timestamp?, _ page: AckPage, _ view: AlertmanagerView)
+    private func escalate(
+        by author: LinkAuthor, seenAt: Timestamp?, _ page: AckPage, _ view: AlertmanagerView
+    )
         -> WebAction
     {
         let request = EscalationRequest(
-            page.linked, by: author, seenAt: seenAt, in: view, at: page.now)
+            page.linked, by: author.recorded, seenAt: seenAt, in: view, at: page.now)
         if let obstacle = request.obstacle {
             return .respond(page.formPage(409, problem: obstacle.rawValue, outcome: "Not escalated"))
         }
         return request.submit { failure in
             failure.map { page.formPage(503, problem: $0, outcome: "Not escalated") }
-                ?? page.escalated(request, by: author)
+                ?? page.escalated(request, by: author.name)
         }
     }
 
-    private func acknowledge(_ draft: SilenceDraft, _ page: AckPage) -> WebAction {
+    private func acknowledge(_ draft: SilenceDraft, _ author: LinkAuthor, _ page: AckPage) -> WebAction {
         .input({ .setSilence(draft, $0) }) { reply in
             switch reply {
-            case .silence: page.confirmation(draft)
+            case .silence: page.confirmation(draft, by: author.name)
             case .inMemory:
-                Responses.warning(AckNotice.notKept, beside: page.confirmation(draft, isKept: false))
+                Responses.warning(
+                    AckNotice.notKept, beside: page.confirmation(draft, by: author.name, isKept: false))
             case .refused(Alertmanager.nothingToAcknowledge), .notFound, .done, .alerts:
                 page.formPage(409, problem: "the alerts have changed meanwhile; open the link again")
             case .refused(let text): page.formPage(400, problem: text)

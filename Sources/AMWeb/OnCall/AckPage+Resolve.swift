@@ -30,7 +30,7 @@ extension AckPage {
         return Self.response(200, "Resolve this alert?", body)
     }
 
-    func resolve(_ chosen: [Alert], by author: String) -> WebAction {
+    func resolve(_ chosen: [Alert], by author: LinkAuthor) -> WebAction {
         guard 1...Resolution.maxAlerts ~= chosen.count else {
             let cause =
                 chosen.isEmpty
@@ -41,11 +41,11 @@ extension AckPage {
         }
         let others = linked.labelSets.count - chosen.count + linked.newerCount
         let rest = others == 1 ? "1 other alert still fires" : "\(others) other alerts still fire"
-        let title = "Resolved by \(author)"
+        let title = "Resolved by \(author.name)"
         let body =
             "<h1>\(Self.text(title))</h1><p>A new failure notifies again.</p>"
             + (others == 0 ? "" : "<a href=\"?\">\(rest)</a>")
-        let resolution = Resolution(of: chosen, by: author)
+        let resolution = Resolution(of: chosen, by: author.recorded)
         return .input({ .resolve(resolution, $0) }) { reply in
             reply == .done
                 ? Self.response(200, title, body)

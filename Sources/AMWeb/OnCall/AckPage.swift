@@ -15,6 +15,8 @@ struct AckPage {
     private let externalURL: String
     /// Whom "Escalate now" would notify, or nil if it is not offered.
     private var next: String?
+    /// Who has acknowledged the alerts and for how long, or nil unless all are acknowledged.
+    private let holder: AckNotice?
 
     init(_ linked: LinkedAlerts, in view: AlertmanagerView, at now: Timestamp, externalURL: String) {
         (self.linked, self.now, self.externalURL) = (linked, now, externalURL)
@@ -25,14 +27,16 @@ struct AckPage {
             unconfirmed: unconfirmed, externalURL: externalURL)
         let receivers = EscalationRequest(linked, by: "", in: view, at: now).receivers
         next = receivers.isEmpty ? nil : receivers.joined(separator: ", ")
+        holder = linked.acknowledgements.last.map {
+            .held(by: view.settings.publicName(ofAuthor: $0.createdBy), for: $0.endsAt - now)
+        }
     }
 
     /// The main page, with the alerts and the acknowledgement form.
     func formPage(_ status: Int = 200, problem: String? = nil, outcome: String = "Not acknowledged")
         -> HTTPResponse
     {
-        let holder = linked.acknowledgements.last
-        var noticeHTML = holder.map { box(.held(by: $0.createdBy, for: $0.endsAt - now)) } ?? ""
+        var noticeHTML = holder.map(box) ?? ""
         if let problem {
             noticeHTML += "<p class=\"box bad\" role=\"alert\"><b>\(outcome):</b> \(Self.text(problem)).</p>"
         }
@@ -42,12 +46,12 @@ struct AckPage {
 
     /// Returns the page that confirms an acknowledgement.
     /// - Parameter isKept: Whether the acknowledgement is on disk.
-    func confirmation(_ draft: SilenceDraft, isKept: Bool = true) -> HTTPResponse {
+    func confirmation(_ draft: SilenceDraft, by author: String, isKept: Bool = true) -> HTTPResponse {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
-        var noticeHTML = box(.held(by: draft.createdBy, for: end - now))
+        var noticeHTML = box(.held(by: author, for: end - now))
         if !isKept { noticeHTML += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
         return Self.response(
-            200, "Acknowledged: " + title, body(noticeHTML, author: draft.createdBy, isAcknowledged: true))
+            200, "Acknowledged: " + title, body(noticeHTML, author: author, isAcknowledged: true))
     }
 
     func escalated(_ request: EscalationRequest, by author: String) -> HTTPResponse {

@@ -33,7 +33,10 @@ enum CallEndpoint {
                 switch press.decide(in: context.view, at: context.now.wall, sizeLimit: sizeLimit) {
                 case .respond(let result): return .respond(say(result.notice.text))
                 case .submit(let draft):
-                    return .input({ .setSilence(draft, $0) }) { speak(PressResult($0, to: draft), retryURL) }
+                    let name: String = context.view.settings.publicName(ofAuthor: draft.createdBy)
+                    return .input({ .setSilence(draft, $0) }) {
+                        speak(PressResult($0, to: draft, naming: name), retryURL)
+                    }
                 }
             }
         }
@@ -50,9 +53,8 @@ enum CallEndpoint {
             return .respond(say(error.notice.text))
         }
         let request = EscalationRequest(
-            linked, by: linked.receiver, seenAt: CallKey.nextStepCutoff(ofCallAt: linked.link.sentAt),
-            in: view,
-            at: now)
+            linked, by: view.settings.author(ofReceiver: linked.receiver),
+            seenAt: CallKey.nextStepCutoff(ofCallAt: linked.link.sentAt), in: view, at: now)
         guard request.obstacle == nil else {
             return .respond(say("\(request.notice.text) \(CallKey.prompt())", thenAsk: retryURL))
         }

@@ -99,7 +99,8 @@ def test_prometheus_pages_and_the_button_acknowledges(site):
     reader = site.machine.client(site.tokens["prometheus"])
     [held] = reader.get(site.url + V2 + "alerts?filter=alertname=ReplicaLags").json()
     [acknowledgement] = held["status"]["silencedBy"]
-    assert reader.get(site.url + V2 + "silence/" + acknowledgement).json()["createdBy"] == page["topic"]
+    author = reader.get(site.url + V2 + "silence/" + acknowledgement).json()["createdBy"]
+    assert author == page["topic"] + "@example.org" and author not in pressed.text
     history = site.url + OWN + "history?kind=silence"
     eventually("its record", lambda: acknowledgement in reader.get(history).text)
     assert "lead@" not in reader.get(history).text

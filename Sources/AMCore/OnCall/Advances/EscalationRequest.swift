@@ -114,6 +114,9 @@ package struct EscalationRequest: Sendable {
     ) {
         self.init(
             linked.slotsByGroup, by: author, receiver: linked.receiver, seenAt: seenAt, in: view, at: now)
+        for index in outcomes.indices {
+            outcomes[index].author = view.settings.publicName(ofAuthor: outcomes[index].author)
+        }
     }
 
     /// Returns nil if the group has no steps, or is muted.
