@@ -103,7 +103,7 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
     /// The key of its list in a receiver, such as `slack_configs`.
     var key: String { name + "_configs" }
     let isOwn: Bool
-    let rings: Bool
+    package let rings: Bool
     package let defaultTemplates: String
     /// The keys of an entry. In the order of printing.
     package let keys: @Sendable () -> [String]

@@ -45,8 +45,9 @@ import Testing
 
     @Test func `the summary counts by alert name and by receiver`() async {
         let expected = [
-            "Alertname Notifications Escalations Fired Resolved Median Longest", "Down 1 0 1 1 5m30s 5m30s",
-            "Receiver Delivered Escalations Failed Attempts", "db 1 0 1",
+            "Alertname Pages Notifications Escalations Fired Resolved Median Longest",
+            "Down 0 1 0 1 1 5m30s 5m30s", "Receiver Pages Notifications Escalations Failed Attempts",
+            "db 0 1 0 1",
         ]
         #expect(await rows("--summary") == expected)
     }
@@ -64,7 +65,7 @@ import Testing
         let machine = FakeMachine { _, _, _ in (200, #"{"records":[\#(records)]}"#) }
         let summary = await machine.run("history", "--summary", "-o", "json").out
         #expect(summary.contains(#""notifications":2,"escalations":2"#))
-        #expect(summary.contains(#""delivered":3,"escalations":2,"failed":1"#))
+        #expect(summary.contains(#""delivered":2,"escalations":2,"failed":1"#))
         #expect(summary.contains(#""acknowledgements":[{"createdBy":"db","count":1}]"#))
         #expect(await machine.run("history").out.contains("from 2026-01-05"))
     }
@@ -110,7 +111,8 @@ import Testing
         ).out
         #expect(
             summary.contains(
-                #""alerts":[{"alertname":"Down","notifications":1,"escalations":0,"fired":0,"resolved":0}]"#))
+                #""alerts":[{"alertname":"Down","pages":0,"notifications":1,"escalations":0,"fired":0,"resolved":0}]"#
+            ))
     }
 
     @Test(arguments: [

@@ -5,6 +5,8 @@ import AMText
 /// Counts records of the history by alert name, by receiver, and by who acknowledged.
 struct HistorySummary {
     struct AlertName {
+        /// See `PageCounter`.
+        var pages = 0
         /// Delivered notifications that listed an alert of this name. A notification that reaches one
         /// receiver through several integrations counts once. Notices, such as of an acknowledgement or a
         /// handover, do not count.
@@ -19,29 +21,18 @@ struct HistorySummary {
     }
 
     struct Receiver {
+        var pages = 0
+        /// Counted as `AlertName.notifications` is.
         var delivered = 0
         var escalations = 0
         var failed = 0
     }
 
-    /// What `finish` needs of a delivered notification.
-    private struct Delivery {
-        var time: Timestamp
-        var receiver: String
-        var groupKey: String
-        var integration: String
-        var isEscalation: Bool
-        var names: Set<String>
-    }
-
     /// Alerts that are meant to fire all the time.
     private static let alwaysFiring = ["Watchdog", "DeadMansSwitch"]
-    /// Deliveries through different integrations of a receiver count as one notification if they are less
-    /// than this apart. A delivery that was delayed with `after` counts as part of it however late it comes.
-    private static let maxDeliveryGap = GoDuration.minutes(10)
 
     /// The newest comes first.
-    private var deliveries: [Delivery] = []
+    private var deliveries: [JoinedNotification] = []
     private let matchers: [Matcher]
     private var byName: [String: AlertName] = [:]
     private var byReceiver: [String: Receiver] = [:]
@@ -55,19 +46,25 @@ struct HistorySummary {
     /// The noisiest comes first.
     var alerts: [(key: String, value: AlertName)] {
         byName.filter { !Self.alwaysFiring.contains($0.key) }.sorted { a, b in
-            (b.value.notifications, b.value.fired, a.key) < (a.value.notifications, a.value.fired, b.key)
+            (b.value.pages, b.value.notifications, b.value.fired, a.key)
+                < (a.value.pages, a.value.notifications, a.value.fired, b.key)
         }
     }
 
     /// The busiest comes first.
     var receivers: [(key: String, value: Receiver)] {
-        byReceiver.sorted { a, b in (b.value.delivered, a.key) < (a.value.delivered, b.key) }
+        byReceiver.sorted { a, b in
+            (b.value.pages, b.value.delivered, a.key) < (a.value.pages, a.value.delivered, b.key)
+        }
     }
 
     /// How many acknowledgements each author made. The highest count comes first.
     var acknowledgements: [(key: String, value: Int)] {
         byAuthor.mapValues(\.count).sorted { a, b in (b.value, a.key) < (a.value, b.key) }
     }
+
+    /// Whether somebody was notified of a critical alert, and so may have been paged.
+    var hasCriticalAlerts: Bool { deliveries.contains { !$0.criticalAlerts.isEmpty } }
 
     mutating func add(_ record: APIHistoryRecord) {
         switch record.content {
@@ -77,49 +74,53 @@ struct HistorySummary {
         case .notification(let notification) where notification.outcome == "failed":
             byReceiver[notification.receiver, default: Receiver()].failed += notification.isUnanswered ? 0 : 1
         case .notification(let notification):
-            byReceiver[notification.receiver, default: Receiver()].delivered += 1
             let reason = NotifyReason(rawValue: notification.reason)
             guard reason?.isNotice != true else { return }
             let alerts = notification.alerts.filter { alert in
                 matchers.allSatisfy { $0.matches(alert.labels[$0.name] ?? "") }
             }
+            let critical: [APIHistoryRecord.Alert] = alerts.filter {
+                $0.status == "firing" && $0.isCritical && !Self.alwaysFiring.contains($0.name)
+            }
             deliveries.append(
-                Delivery(
+                JoinedNotification(
                     time: record.time.moment, receiver: notification.receiver,
-                    groupKey: notification.groupKey,
-                    integration: notification.integration, isEscalation: reason?.escalation != nil,
-                    names: Set(alerts.map(\.name))))
+                    groupKey: notification.groupKey, integrations: [notification.integration],
+                    isEscalation: reason?.escalation != nil, alertNames: Set(alerts.map(\.name)),
+                    criticalAlerts: Dictionary(critical.map { ($0.fingerprint, $0.name) }) { first, _ in first
+                    }))
         case .silence("created", let silence) where silence.isAcknowledgement:
             byAuthor[silence.createdBy, default: []].insert(silence.endsAt.moment)
         case .silence, .config, .member, .other: break
         }
     }
 
-    /// Counts the notifications. Call this after the last record. A phone call that follows a push message to
-    /// the same person counts as part of that notification, not as an escalation.
-    mutating func finish() {
-        var latest: [[String]: (time: Timestamp, integrations: Set<String>)] = [:]
-        while let one = deliveries.popLast() {
-            let key = [one.receiver, one.groupKey]
-            if let last = latest[key], !last.integrations.contains(one.integration),
-                one.isEscalation || one.time - last.time < Self.maxDeliveryGap
-            {
-                latest[key]?.integrations.insert(one.integration)
-                continue
-            }
-            latest[key] = (one.time, [one.integration])
+    /// Counts the notifications and the pages. Call this once, after the last record.
+    /// - Parameter participants: Of all schedules, including stand-ins.
+    mutating func finish(participants: Set<String>) {
+        let notifications: [JoinedNotification] = JoinedNotification.joining(deliveries.reversed())
+        for one in notifications {
             let escalations = one.isEscalation ? 1 : 0
+            byReceiver[one.receiver, default: Receiver()].delivered += 1
             byReceiver[one.receiver]?.escalations += escalations
-            for name in one.names {
+            for name in one.alertNames {
                 byName[name, default: AlertName()].notifications += 1
                 byName[name]?.escalations += escalations
             }
         }
+        let pages = PageCounter(notifications, participants: participants)
+        for (name, count) in pages.byReceiver { byReceiver[name]?.pages = count }
+        for (name, count) in pages.byAlertName { byName[name]?.pages = count }
     }
 }
 
 extension APIHistoryRecord.Alert {
     var name: String { labels["alertname"] ?? "" }
+
+    fileprivate var isCritical: Bool {
+        Severity(labels["severity"] ?? "") == .critical
+            || (name == ManualPage.alertname && labels[ManualPage.idLabel] != nil)
+    }
 }
 
 extension APIHistoryRecord.Notification {

@@ -156,21 +156,25 @@ extension OutputFormats {
         if output == .json { return Self.line(Self.json(summary, limit: limit)) }
         let alerts = summary.alerts.prefix(limit).map { name, counts in
             Self.header(
-                name, "\(counts.notifications)", "\(counts.escalations)", "\(counts.fired)",
+                name, "\(counts.pages)", "\(counts.notifications)", "\(counts.escalations)",
+                "\(counts.fired)",
                 "\(counts.durations.count)", Self.span(counts.median), Self.span(counts.durations.max()))
         }
         let receivers: [[FittedTable.Cell]] = summary.receivers.map { name, counts in
             [
-                .init(name), .init("\(counts.delivered)"), .init("\(counts.escalations)"),
+                .init(name), .init("\(counts.pages)"), .init("\(counts.delivered)"),
+                .init("\(counts.escalations)"),
                 .init("\(counts.failed)", counts.failed > 0 ? .red : nil),
             ]
         }
         let authors = summary.acknowledgements.map { Self.header($0.key, "\($0.value)") }
         let header = Self.header(
-            "Alertname", "Notifications", "Escalations", "Fired", "Resolved", "Median", "Longest")
+            "Alertname", "Pages", "Notifications", "Escalations", "Fired", "Resolved", "Median", "Longest")
         var tables = [
             table([header] + alerts),
-            table([Self.header("Receiver", "Delivered", "Escalations", "Failed Attempts")] + receivers),
+            table(
+                [Self.header("Receiver", "Pages", "Notifications", "Escalations", "Failed Attempts")]
+                    + receivers),
         ]
         if !authors.isEmpty { tables.append(table([Self.header("Author", "Acknowledgements")] + authors)) }
         return tables.joined(separator: "\n")
@@ -179,6 +183,7 @@ extension OutputFormats {
     private static func json(_ summary: HistorySummary, limit: Int) -> JSONObject {
         let alerts = summary.alerts.prefix(limit).map { name, counts in
             var out = JSONObject(sorting: [("alertname", name)])
+            out.integer("pages", counts.pages)
             out.integer("notifications", counts.notifications)
             out.integer("escalations", counts.escalations)
             out.integer("fired", counts.fired)
@@ -192,6 +197,7 @@ extension OutputFormats {
             out.integer("delivered", counts.delivered)
             out.integer("escalations", counts.escalations)
             out.integer("failed", counts.failed)
+            out.integer("pages", counts.pages)
             return out
         }
         let acknowledgements = summary.acknowledgements.map { author, count in

@@ -75,7 +75,7 @@ extension Tool {
     }
 
     /// A request covers at most `Schedule.horizon`, so a longer period is read backwards, until the records end.
-    private func recordedShifts(during query: APIHistoryQuery, _ client: AlertmanagerClient)
+    func recordedShifts(during query: APIHistoryQuery, _ client: AlertmanagerClient)
         async throws(ToolError) -> [ScheduleFilter.Shift]
     {
         // The server's clock may be ahead.

@@ -58,7 +58,7 @@ extension ToolCommand {
             .toggle(
                 "summary", \.history.showsSummary,
                 help:
-                    "List the noisiest alerts, how long they lasted, and the notifications of each receiver."),
+                    "Count the pages and notifications of each alert name and each receiver."),
         ]
         return leaf("history", help, flags: flags, arguments: [matchers], action: Tool.showHistory)
     }
@@ -90,7 +90,8 @@ extension Tool {
                 for record in selected(records) { summary.add(record) }
                 return true
             }
-            summary.finish()
+            summary.finish(
+                participants: summary.hasCriticalAlerts ? try await participants(during: query, client) : [])
             write(formats.text(summary, limit: flags.limit), isPainted: true)
             if summary.alerts.isEmpty, summary.acknowledgements.isEmpty { noteEmptyResult() }
             return
@@ -105,6 +106,16 @@ extension Tool {
         write(formats.text(Array(records.prefix(flags.limit)), in: zone), isPainted: true)
         if records.isEmpty { noteEmptyResult() }
         if records.count > flags.limit { warn("There are earlier records; --limit=0 shows all.") }
+    }
+
+    /// The participants of all schedules, and whoever else held a shift in the query's period.
+    private func participants(during query: APIHistoryQuery, _ client: AlertmanagerClient)
+        async throws(ToolError) -> Set<String>
+    {
+        let schedules: [APIOnCall] = try await ask { () async throws(ClientError) in try await client.onCall()
+        }
+        let shifts: [ScheduleFilter.Shift] = try await recordedShifts(during: query, client)
+        return Set(schedules.flatMap(\.members) + shifts.map(\.participant))
     }
 
     /// Passes page after page to `take`, as long as it returns true.
