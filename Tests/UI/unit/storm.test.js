@@ -96,8 +96,40 @@ const AGE_SCENES = [
   ],
   [
     "the storm's age is the mean of its alerts",
-    [aged("Pod", 1, 4 * HOUR), aged("Pod", 39, MINUTE), aged("Job", 20, 5 * MINUTE), aged("Disk", 1, MINUTE)],
+    [aged("Pod", 1, 3 * HOUR), aged("Pod", 39, MINUTE), aged("Job", 20, 5 * MINUTE), aged("Disk", 1, MINUTE)],
     "Disk Pod Job",
+  ],
+  [
+    "an old alert does not hide the new ones of its name",
+    [leftovers(2 * DAY), aged("Job", 18, 6 * DAY), aged("Pod", 1, 9 * DAY), aged("Pod", 3, 3 * MINUTE)],
+    "Pod Old1 Old2 Old3 Job",
+  ],
+  [
+    "an old alert hides neither the cause of a storm nor the storm",
+    [
+      leftovers(3 * HOUR),
+      ...[aged("Node", 1, 8 * DAY), aged("Node", 2, 20 * MINUTE)],
+      ...[aged("Pod", 1, 300 * DAY), aged("Pod", 60, 10 * MINUTE), aged("Job", 20, 40 * MINUTE)],
+    ],
+    "Node Pod Old1 Old2 Old3 Job",
+  ],
+  [
+    "one new alert does not make a backlog the storm",
+    [
+      aged("Backlog", 100, 5 * DAY),
+      aged("Backlog", 1, 9 * MINUTE),
+      aged("Pod", 30, HOUR),
+      aged("Disk", 1, MINUTE),
+    ],
+    "Disk Pod Backlog",
+  ],
+  [
+    "an alert counts for three hours before the newest of its name",
+    [
+      ...[aged("Within", 1, 10 * MINUTE), aged("Within", 1, 190 * MINUTE), aged("Disk", 1, HOUR)],
+      ...[aged("Beyond", 1, 10 * MINUTE), aged("Beyond", 1, 191 * MINUTE)],
+    ],
+    "Beyond Disk Within",
   ],
   [
     "an age is at least a minute, also for a start in the future",

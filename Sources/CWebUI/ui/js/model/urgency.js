@@ -1,11 +1,14 @@
 // The order of alert names. A receiver's page has the order of a page (`PageSummary` in the server). The wall board and
 // the list's summary also show alerts that have fired for days, so they order by age too.
 
-import { MINUTE } from "../text/duration.js";
+import { HOUR, MINUTE } from "../text/duration.js";
 import { formatNumber } from "../text/words.js";
 import { countBy, unique } from "./collections.js";
 
 /** @typedef {(kinds: Alert[][]) => Alert[][]} KindOrder orders the kinds of one priority */
+
+/** The alerts of a name that began within this time of its newest decide its place. */
+const RECENT_SPAN = 3 * HOUR;
 
 /** @param {Alert} alert */
 const needOfAttention = ({ condition }) => ({ firing: 0, acknowledged: 1 })[condition] ?? 2;
@@ -19,18 +22,22 @@ export const byRarity = (kinds) => kinds.toSorted((a, b) => a.length - b.length)
 /**
  * The smallest sum of ages comes first, so a rare and recent name precedes both its many consequences and a lone alert
  * of last week. The storm has a large sum, and would sink among the old alerts. So the name with the greatest
- * count² ÷ mean age comes second, unless it is first.
+ * count² ÷ mean age comes second, unless it is first. Only a name's recent alerts count, or one forgotten alert would
+ * sink the new ones with it.
  * @param {number} now
  * @returns {KindOrder}
  */
 export const byTotalAge = (now) => (kinds) => {
   const sorted = kinds
     .map((kind) => {
-      const totalAge = kind.reduce((sum, { startsAt }) => sum + Math.max(now - startsAt, MINUTE), 0);
-      return { kind, totalAge, score: kind.length ** 2 / (totalAge / kind.length) };
+      const ages = kind.map(({ startsAt }) => Math.max(now - startsAt, MINUTE));
+      const newest = ages.reduce((a, b) => Math.min(a, b));
+      const recent = ages.filter((age) => age <= newest + RECENT_SPAN);
+      const totalAge = recent.reduce((sum, age) => sum + age, 0);
+      return { kind, totalAge, intensity: recent.length ** 2 / (totalAge / recent.length) };
     })
     .sort((a, b) => a.totalAge - b.totalAge);
-  const storm = sorted.reduce((most, one) => (one.score > most.score ? one : most));
+  const storm = sorted.reduce((most, one) => (one.intensity > most.intensity ? one : most));
   return unique([sorted[0], storm, ...sorted]).map(({ kind }) => kind);
 };
 
