@@ -17,7 +17,7 @@ from server_cost import alerts_refresh, on_call_tab
 
 # What is measured, its unit, and its budgets with 5,000 and with 20,000 alerts.
 ALERT_CASES = {
-    "size": ("all files, compressed", "kB", 150, 150),
+    "size": ("files of the first screen, compressed", "kB", 150, 150),
     "paint": ("first paint", "ms", 300, 300),
     "open": ("first rows, from opening the page with an empty cache", "ms", None, None),
     "rows": ("first rows, from the arrival of the alerts", "ms", 300, 1200),

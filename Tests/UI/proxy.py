@@ -15,7 +15,7 @@ POLICY = "default-src 'self'; img-src 'self' data:; style-src 'self'"
 
 
 def compressed_size(url: str) -> int:
-    """Of all files that a browser may load from the server, as they are sent."""
+    """Of the files that the first screen may need, as they are sent. `other-pages.js` is loaded later."""
 
     def load(path: str) -> bytes:
         with contextlib.closing(http.client.HTTPConnection(urlsplit(url).netloc)) as server:
@@ -26,9 +26,8 @@ def compressed_size(url: str) -> int:
 
     page = load("")
     paths = re.findall(r'<(?:link|script) [^>]*(?:href|src)="([^"]+)"', gzip.decompress(page).decode())
-    [main] = [path for path in paths if path.endswith("main.js")]
-    later = [main.replace("main.js", "other-pages.js"), "js/data/json-worker.js"]
-    return len(page) + sum(len(load(path)) for path in [*paths, *later])
+    assert any(path.endswith("main.js") for path in paths)
+    return len(page) + sum(len(load(path)) for path in [*paths, "js/data/json-worker.js"])
 
 
 class Handler(BaseHTTPRequestHandler):

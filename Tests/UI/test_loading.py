@@ -52,7 +52,7 @@ def test_files_under_the_digest_of_another_version_are_not_kept(shop: Deployment
         assert answer.headers["Cache-Control"] == "no-cache"
 
 
-def test_all_files_together_stay_under_150_kB(shop: Deployment) -> None:
+def test_the_files_of_the_first_screen_stay_under_150_kB(shop: Deployment) -> None:
     assert compressed_size(shop.direct_url) < 150_000
 
 

@@ -113,6 +113,9 @@ def test_a_resolved_alert_is_silenced_with_its_own_labels(
     visit(page, empty.url, LINK)
     expect(page.locator(".entry time")).to_have_count(1 if other == "firing" else 0)
     expect(page.get_by_role("button", name="Silence", exact=True)).to_have_count(len(hosts))
+    expect(page.get_by_title("Silence only this alert")).to_have_count(
+        {None: 0, "firing": 1, "resolved": 2}[other]
+    )
     click(page.locator(".entry", has_text="db-1") if other else page.locator(".handle"), "Silence")
     assert silenced_labels(page) == own
 

@@ -1,4 +1,5 @@
-// Says why the interface has not started. In old syntax, for a browser that cannot parse the modules.
+// Says why the interface has not started. This is a classic script that runs after main.js, in old syntax, because it
+// must also run in a browser that cannot parse the modules.
 
 /** @param {string} id a paragraph of index.html */
 function showStartProblem(id) {

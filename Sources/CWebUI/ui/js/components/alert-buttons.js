@@ -69,10 +69,11 @@ export const mayReturn = ({ labels }) => !isManualPage(labels);
 /**
  * For a resolved alert, which would notify again if it returned.
  * @param {Story} story
+ * @param {Props} [props]
  */
-export function silenceResolvedButton(story) {
+export function silenceResolvedButton(story, props) {
   const isOffered = mayReturn(story) && store.permission.forOneSilence([story]).length > 0;
-  return isOffered && button("Silence", () => navigate(listPrefill().selectionLink([story])));
+  return isOffered && button("Silence", () => navigate(listPrefill().selectionLink([story])), props);
 }
 
 /** Stands where the user would look for actions that they do not have. */

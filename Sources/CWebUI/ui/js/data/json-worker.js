@@ -1,4 +1,4 @@
-// Parses JSON for json.js.
+// Parses JSON and hands its long list over in batches: receiving it whole would block the page as well.
 
 const BATCH = 1000;
 

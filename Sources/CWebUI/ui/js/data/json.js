@@ -12,10 +12,7 @@ export async function readJson(response) {
   return bytes.byteLength < LARGE ? parseHere() : parseInWorker(bytes).catch(parseHere);
 }
 
-/**
- * The worker hands a long list over in batches: receiving it whole would block the page as well.
- * @param {ArrayBuffer} bytes
- */
+/** @param {ArrayBuffer} bytes */
 async function parseInWorker(bytes) {
   const worker = new Worker(`${serverUrl}js/data/json-worker.js`);
   /** @type {unknown[]} */

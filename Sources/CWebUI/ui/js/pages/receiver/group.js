@@ -125,7 +125,9 @@ function sentEntry(alert, line, { title, notOnLines, hasEnding, isLone }) {
       wholeLine(line, notOnLines),
       !("raw" in alert) && hasEnding && h("span.ending", endingText(alert)),
     ),
-    "raw" in alert ? ageText(alert.startsAt) : !isLone && silenceResolvedButton(alert),
+    "raw" in alert
+      ? ageText(alert.startsAt)
+      : !isLone && silenceResolvedButton(alert, { title: "Silence only this alert" }),
   );
 }
 
