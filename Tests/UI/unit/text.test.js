@@ -64,6 +64,14 @@ test("until Monday 9:00 keeps its local time across a change of clocks", () => {
   );
 });
 
+test("until Monday 9:00 is today early on a Monday, and next week from then on", () => {
+  const ends = ["01:30", "09:00"].map((time) => {
+    const monday = new Calendar("UTC", false, () => Date.parse(`2026-03-23T${time}:00Z`));
+    return isoTime(Number(endPresets(monday)[5][0]));
+  });
+  deepEqual(ends, ["2026-03-23T09:00:00.000Z", "2026-03-30T09:00:00.000Z"]);
+});
+
 test("a skipped hour moves forward, and of a repeated one the first counts", () => {
   deepEqual(
     ["2026-03-29T02:30", "2026-10-25T02:30"].map((text) => isoTime(berlin.fromField(text))),

@@ -312,7 +312,7 @@ export const whyRefused = (term) => term.error ?? "A silence can only match labe
 export function endPresets(calendar) {
   const now = calendar.now();
   const isEarly = now < calendar.dayAt(now, 0, 9);
-  const daysToMonday = (8 - calendar.weekday(now)) % 7 || 7;
+  const daysToMonday = (8 - calendar.weekday(now)) % 7 || (isEarly ? 0 : 7);
   return [
     ["30m", "30 min"],
     ["1h", "1 h"],
