@@ -300,6 +300,9 @@ static const unsigned char ui_js_model_explain_js[] = {
 static const unsigned char ui_js_model_groups_js[] = {
 #embed "ui/js/model/groups.js"
 };
+static const unsigned char ui_js_model_incidents_js[] = {
+#embed "ui/js/model/incidents.js"
+};
 static const unsigned char ui_js_model_intervals_js[] = {
 #embed "ui/js/model/intervals.js"
 };
@@ -678,6 +681,7 @@ static const am_webui_file files[] = {
     {"js/model/escalation.js", "text/javascript; charset=utf-8", ui_js_model_escalation_js, sizeof ui_js_model_escalation_js},
     {"js/model/explain.js", "text/javascript; charset=utf-8", ui_js_model_explain_js, sizeof ui_js_model_explain_js},
     {"js/model/groups.js", "text/javascript; charset=utf-8", ui_js_model_groups_js, sizeof ui_js_model_groups_js},
+    {"js/model/incidents.js", "text/javascript; charset=utf-8", ui_js_model_incidents_js, sizeof ui_js_model_incidents_js},
     {"js/model/intervals.js", "text/javascript; charset=utf-8", ui_js_model_intervals_js, sizeof ui_js_model_intervals_js},
     {"js/model/label-line.js", "text/javascript; charset=utf-8", ui_js_model_label_line_js, sizeof ui_js_model_label_line_js},
     {"js/model/label-order.js", "text/javascript; charset=utf-8", ui_js_model_label_order_js, sizeof ui_js_model_label_order_js},

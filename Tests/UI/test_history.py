@@ -22,3 +22,32 @@ def test_a_schedule_has_its_own_pages_and_a_filter_keeps_acknowledgements(
         shows(page, "main", "1 notification sent")
     visit(page, team.url, "history?view=table&kind=silence&filter=severity=critical")
     expect(page.locator("#records b")).to_have_text(["Acknowledgement created"])
+
+
+def test_the_report_has_the_pages_that_nobody_answered(page: Page, cleanup: ExitStack) -> None:
+    teams = cleanup.enter_context(Deployment(file="two-teams.yml"))
+    labels = {
+        name: {"alertname": name, "team": team, "severity": severity}
+        for name, team, severity in [
+            ("Answered", "db", "critical"),
+            ("Ended", "db", "critical"),
+            ("Open", "web", "critical"),
+            ("Warning", "web", "warning"),
+        ]
+    }
+    teams.post_alerts([alert(one) for one in labels.values()])
+    for name in labels:
+        teams.await_record(f"kind=notification&filter=alertname={name}")
+    teams.api("silences", acknowledgement("alertname=Answered"))
+    teams.post_alerts([alert(labels["Ended"], end=0)])
+    teams.await_record("kind=silence")
+    teams.await_record("kind=alert&status=resolved")
+    visit(page, teams.url, "history?view=report&range=1h")
+    shows(page, ".report", "2 of 3 critical incidents were never acknowledged or silenced; 1 of them had not")
+    for name, count in {"never": "2", "db-1": "1", "Warning": "0"}.items():
+        row = page.get_by_role("row").filter(has=page.get_by_role("rowheader", name=name, exact=True))
+        expect(row.get_by_role("cell").first).to_have_text(count)
+    visit(page, teams.url, "history?view=report&range=1h&filter=@receiver=db-1")
+    expect(page.locator(".report")).to_contain_text(
+        "1 of 2 critical incidents was never acknowledged or silenced."
+    )

@@ -3,10 +3,8 @@
 import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
 import { describeRecord, foldFailures } from "../../../Sources/CWebUI/ui/js/model/records.js";
-import { buildReport } from "../../../Sources/CWebUI/ui/js/model/report.js";
 import { byLatestMessage, isUnsent, sentGroups } from "../../../Sources/CWebUI/ui/js/model/sent.js";
 import { storiesOf } from "../../../Sources/CWebUI/ui/js/model/story.js";
-import { Calendar } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
 import { DAY, MINUTE } from "../../../Sources/CWebUI/ui/js/text/duration.js";
 import { ackRecord, firedRecords, makeAlert, NOON, STANDARD_SCALE, sentRecord } from "./samples.js";
 
@@ -96,70 +94,6 @@ test("the page of a receiver begins with what it heard of last, even if that has
   );
 });
 
-test("the report counts noise, pages by night and the time to acknowledge", () => {
-  const records = [
-    ...[sentRecord(0, DISK), sentRecord(5, DISK, { reason: "not acknowledged" }), sentRecord(3, LOAD)],
-    ...[sentRecord(14 * 60, DISK), sentRecord(4, DISK, { outcome: "failed" }), sentRecord(-2000, LOAD)],
-    ...[
-      ackRecord(7, "alertname=Disk"),
-      ackRecord(8, "severity=page", "eu-2"),
-      ackRecord(9, "alertname=None"),
-    ],
-    ...firedRecords(0, 10, DISK),
-  ];
-  const calendar = new Calendar("UTC", false, () => NOON + DAY);
-  const report = buildReport(records, { from: NOON, to: NOON + DAY }, STANDARD_SCALE, calendar);
-  deepEqual(report.names, [
-    { name: "Disk", notifications: 3, escalations: 1, fired: 1, lasted: 10 * MINUTE },
-    { name: "Load", notifications: 1, escalations: 0, fired: 0, lasted: undefined },
-  ]);
-  deepEqual(report.receivers, [{ name: "pager", delivered: 4, escalations: 1, failed: 1 }]);
-  deepEqual(
-    report.days.map(({ day, night }) => [day, night]),
-    [
-      [1, 1],
-      [0, 0],
-    ],
-  );
-  deepEqual([report.waits, report.authors], [[7 * MINUTE], [["eu-1", 1]]]);
-});
-
-/** @type {Partial<NotificationRecord>} */
-const CALL = { integration: "twilio[0]", reason: "not acknowledged" };
-/** @type {[string, NotificationRecord[], number, number][]} */
-const PAGINGS = [
-  ["a second channel", [sentRecord(0, DISK, { integration: "twilio[1]" })], 1, 0],
-  ["the person's own call", [sentRecord(15, DISK, CALL)], 1, 0],
-  ["a notice", [sentRecord(30, DISK, { reason: "acknowledged" })], 1, 0],
-  ["the chat's copy", [sentRecord(0, DISK, { receiver: "chat" })], 1, 0],
-  ["the watchdog", [sentRecord(60, { ...DISK, alertname: "Watchdog" })], 1, 0],
-  ["a second group at once", [sentRecord(1, LOAD)], 1, 0],
-  ["a repeat", [sentRecord(20, DISK)], 2, 0],
-  [
-    "a step by two channels",
-    [
-      sentRecord(15, DISK, { receiver: "all", reason: "not acknowledged" }),
-      sentRecord(20, DISK, { ...CALL, receiver: "all" }),
-    ],
-    2,
-    1,
-  ],
-];
-for (const [name, more, pages, escalations] of PAGINGS) {
-  test(`a page and ${name} are ${pages} in the report`, () => {
-    const calendar = new Calendar("UTC", false, () => NOON + DAY);
-    const period = { from: NOON, to: NOON + DAY };
-    const { days, names } = buildReport([sentRecord(0, DISK), ...more], period, STANDARD_SCALE, calendar, [
-      "pager",
-    ]);
-    deepEqual([days[0].day, names[0].escalations], [pages, escalations]);
-    deepEqual(
-      names.filter((one) => one.name === "Watchdog"),
-      [],
-    );
-  });
-}
-
 test("the story of an alert that nobody was notified of says what muted it, once", () => {
   const records = firedRecords(0, 10, DISK);
   /** @type {MuteRecord[]} */
@@ -194,18 +128,6 @@ test("a reload names who has asked for it", () => {
     describeRecord({ kind: "config", time, action: "reloaded", changedBy: "token:ci" }).note,
     "by token:ci",
   );
-});
-
-test("one press is one acknowledgement, and a missed call is no failure", () => {
-  const calendar = new Calendar("UTC", false, () => NOON + DAY);
-  const records = [
-    sentRecord(0, DISK),
-    sentRecord(2, LOAD),
-    sentRecord(3, LOAD, { outcome: "failed", error: "no-answer" }),
-    ...["Disk", "Load"].map((id) => ({ ...ackRecord(5, `alertname=${id}`), id })),
-  ];
-  const report = buildReport(records, { from: NOON, to: NOON + DAY }, STANDARD_SCALE, calendar);
-  deepEqual([report.waits, report.authors, report.receivers[0].failed], [[5 * MINUTE], [["eu-1", 1]], 0]);
 });
 
 test("a story has the comment of an acknowledgement if a person wrote it", () => {

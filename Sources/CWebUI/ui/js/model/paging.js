@@ -38,34 +38,63 @@ export function joinChannels(delivered) {
 }
 
 /**
- * When people were paged. A chat that gets a copy of somebody's page is not paged, and neither is another
+ * @typedef {object} PagingMessage
+ * @property {NotificationRecord} record its first delivery
+ * @property {number} at
+ * @property {NotificationRecord["alerts"]} alerts those that are critical and fire
+ * @property {boolean} reachesPerson whether it rings, or goes to a participant of a schedule
+ */
+
+/**
+ * The notifications that page somebody. A chat that gets a copy of somebody's page is not paged, and neither is another
  * receiver that gets a copy of what a participant of a schedule gets, unless a step escalates to it.
  * @param {NotificationRecord[][]} notifications from `joinChannels`
  * @param {(labels: Labels) => boolean} isCritical
  * @param {string[]} members of all schedules
+ * @returns {PagingMessage[]}
  */
-export function pageTimes(notifications, isCritical, members) {
+export function pagingMessages(notifications, isCritical, members) {
   const urgent = notifications.flatMap((channels) => {
-    const [{ receiver, reason = "", time, alerts }] = channels;
-    const ids = alerts.flatMap((one) =>
-      one.status === "firing" && isCritical(one.labels) ? one.fingerprint : [],
-    );
+    const [record] = channels;
+    const alerts = record.alerts.filter(({ status, labels }) => status === "firing" && isCritical(labels));
     const rings = channels.some(({ integration }) => !QUIET_KINDS.includes(integration.split("[")[0]));
-    const rank = members.includes(receiver) ? 2 : Number(rings);
-    return ids.length
-      ? { receiver, ids, rank, at: Date.parse(time), isStep: rings && isEscalation(reason) }
-      : [];
+    const rank = members.includes(record.receiver) ? 2 : Number(rings);
+    return alerts.length ? { record, alerts, rank, isStep: rings && isEscalation(record.reason) } : [];
   });
   /** @type {Map<string, number>} */
   const highest = new Map();
-  for (const { ids, rank } of urgent)
-    for (const id of ids) highest.set(id, Math.max(rank, highest.get(id) ?? 0));
-  /** @type {Map<string, number>} */
-  const pagedAt = new Map();
-  return urgent.flatMap(({ receiver, ids, rank, at, isStep }) => {
-    const isCopy = !isStep && ids.every((id) => (highest.get(id) ?? 0) > rank);
-    if (isCopy || at - (pagedAt.get(receiver) ?? -Infinity) < TOGETHER) return [];
-    pagedAt.set(receiver, at);
-    return at;
-  });
+  for (const { alerts, rank } of urgent)
+    for (const { fingerprint: id } of alerts) highest.set(id, Math.max(rank, highest.get(id) ?? 0));
+  return urgent
+    .filter(
+      ({ alerts, rank, isStep }) => isStep || alerts.some((one) => highest.get(one.fingerprint) === rank),
+    )
+    .map(({ record, alerts, rank }) => ({
+      record,
+      alerts,
+      at: Date.parse(record.time),
+      reachesPerson: rank > 0,
+    }));
+}
+
+/**
+ * Each time that a receiver was interrupted, with the names of the alerts in its messages. `PageCounter` in amtool
+ * counts in the same way.
+ * @param {PagingMessage[]} messages the oldest first
+ */
+export function pagesOf(messages) {
+  /** @type {{receiver: string, at: number, names: Set<string>}[]} */
+  const pages = [];
+  /** @type {Map<string, (typeof pages)[number]>} */
+  const latest = new Map();
+  for (const { record, at, alerts } of messages) {
+    let page = latest.get(record.receiver);
+    if (!page || at - page.at >= TOGETHER) {
+      page = { receiver: record.receiver, at, names: new Set() };
+      pages.push(page);
+      latest.set(record.receiver, page);
+    }
+    for (const { labels } of alerts) page.names.add(labels.alertname ?? "");
+  }
+  return pages;
 }

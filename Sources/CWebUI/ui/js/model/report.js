@@ -4,7 +4,8 @@ import { MINUTE } from "../text/duration.js";
 import { compareText } from "../text/words.js";
 import { countBy, indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
-import { joinChannels, NO_NOISE, pageTimes } from "./paging.js";
+import { countIncidents } from "./incidents.js";
+import { joinChannels, NO_NOISE, pagesOf, pagingMessages } from "./paging.js";
 import { isEscalation, isMissedCall } from "./records.js";
 
 /** The hours at which the night begins and ends. */
@@ -19,27 +20,42 @@ export const ACK_STEPS = [1, 5, 15, 60, Infinity].map((minutes) => minutes * MIN
 export const medianOf = (values) => values.toSorted((a, b) => a - b).at((values.length - 1) >> 1);
 
 /**
- * @param {HistoryRecord[]} all
+ * @typedef {object} ReportSource
+ * @property {HistoryRecord[]} records also those that the filter leaves out
+ * @property {string[]} members of all schedules, and whoever else held a shift
+ * @property {(record: NotificationRecord) => boolean} awaitsAck from `ackExpectation`
+ */
+
+/**
+ * @param {HistoryRecord[]} shown the records that pass the filter
  * @param {Period} period
  * @param {{of(labels: Labels): Severity}} scale
  * @param {Calendar} calendar
- * @param {string[]} members of all schedules
+ * @param {ReportSource} source
  */
-export function buildReport(all, period, scale, calendar, members = []) {
-  const records = all.filter(({ time }) => Date.parse(time) >= period.from && Date.parse(time) <= period.to);
+export function buildReport(shown, period, scale, calendar, source) {
+  const isInPeriod = (/** @type {HistoryRecord} */ { time }) =>
+    Date.parse(time) >= period.from && Date.parse(time) <= period.to;
+  const records = shown.filter(isInPeriod);
+  // What became of an alert also counts if the filter is about its receiver, which only notifications have.
+  const outcomes = source.records.filter(({ kind }) => kind === "alert" || kind === "silence");
   const attempts = records.filter((record) => record.kind === "notification");
   const notifications = joinChannels(attempts.filter(({ outcome }) => outcome === "delivered"));
   const sent = notifications.map(([first]) => first);
   const isCritical = (/** @type {Labels} */ labels) =>
     scale.of(labels).level === "critical" && !NO_NOISE.includes(labels.alertname);
-  const pages = pageTimes(notifications, isCritical, members);
+  const messages = pagingMessages(notifications, isCritical, source.members);
+  const pages = pagesOf(messages);
+  const pagesTo = countBy(pages, ({ receiver }) => receiver);
   const sentTo = Map.groupBy(sent, ({ receiver }) => receiver);
   const acks = recordedSilences(
-    records.filter((record) => record.kind === "silence" && record.action === "created"),
+    outcomes.filter(
+      (record) => record.kind === "silence" && record.action === "created" && isInPeriod(record),
+    ),
   ).filter(({ isAcknowledgement }) => isAcknowledgement);
-  const taken = acknowledgementTimes(acks, all);
+  const taken = acknowledgementTimes(acks, unique([...shown, ...outcomes]));
   return {
-    names: noisiest(records, sent),
+    names: noisiest(records, sent, pages),
     receivers: Array.from(
       Map.groupBy(attempts, ({ receiver }) => receiver),
       ([name, own]) => {
@@ -48,10 +64,22 @@ export function buildReport(all, period, scale, calendar, members = []) {
           ({ outcome, error }) => outcome === "failed" && !isMissedCall(error),
         ).length;
         const escalations = delivered.filter(({ reason }) => isEscalation(reason)).length;
-        return { name, delivered: delivered.length, escalations, failed };
+        return { name, pages: pagesTo.get(name) ?? 0, delivered: delivered.length, escalations, failed };
       },
-    ).sort((a, b) => b.delivered - a.delivered || compareText(a.name, b.name)),
-    days: pagesByDay(pages, period, calendar),
+    ).sort((a, b) => b.pages - a.pages || b.delivered - a.delivered || compareText(a.name, b.name)),
+    days: pagesByDay(
+      pages.map(({ at }) => at),
+      period,
+      calendar,
+    ),
+    // A message about resolved alerts also lists the firing ones, which may have been acknowledged before the period.
+    incidents: countIncidents(
+      messages.filter(
+        ({ record, reachesPerson }) =>
+          reachesPerson && record.reason !== "some alerts resolved" && source.awaitsAck(record),
+      ),
+      outcomes,
+    ),
     waits: taken.map(({ wait }) => wait),
     authors: [...countBy(taken, ({ author }) => author)].sort(
       (a, b) => b[1] - a[1] || compareText(a[0], b[0]),
@@ -62,8 +90,9 @@ export function buildReport(all, period, scale, calendar, members = []) {
 /**
  * @param {HistoryRecord[]} records
  * @param {NotificationRecord[]} sent
+ * @param {{names: Set<string>}[]} pages
  */
-function noisiest(records, sent) {
+function noisiest(records, sent, pages) {
   /** @param {{labels: Labels}} alert */
   const nameOf = ({ labels }) => labels.alertname ?? "";
   const changes = Map.groupBy(
@@ -71,12 +100,14 @@ function noisiest(records, sent) {
     nameOf,
   );
   const notified = indexBy(sent, ({ alerts }) => unique(alerts.map(nameOf)));
+  const paged = indexBy(pages, ({ names }) => [...names]);
   return unique([...notified.keys(), ...changes.keys()])
     .filter((name) => !NO_NOISE.includes(name))
     .map((name) => {
       const [own, notifications] = [changes.get(name) ?? [], notified.get(name) ?? []];
       return {
         name,
+        pages: paged.get(name)?.length ?? 0,
         notifications: notifications.length,
         escalations: notifications.filter(({ reason }) => isEscalation(reason)).length,
         fired: own.filter(({ endsAt }) => !endsAt).length,
@@ -85,7 +116,13 @@ function noisiest(records, sent) {
         ),
       };
     })
-    .sort((a, b) => b.notifications - a.notifications || b.fired - a.fired || compareText(a.name, b.name));
+    .sort(
+      (a, b) =>
+        b.pages - a.pages ||
+        b.notifications - a.notifications ||
+        b.fired - a.fired ||
+        compareText(a.name, b.name),
+    );
 }
 
 /**

@@ -1,4 +1,4 @@
-// The schedules for which a recorded notification was sent. `ScheduleFilter` in amtool has the same rule.
+// The schedules and steps for which a recorded notification was sent. `ScheduleFilter` in amtool has the same rule.
 
 import { matcherFromApi } from "../filter/matcher.js";
 import { unique } from "./collections.js";
@@ -42,15 +42,39 @@ export function scheduleFinder(schedules, roots) {
 }
 
 /**
- * A route and all below it: how its group keys begin, and the receivers that it and its steps name.
+ * Whether a notification asks for an acknowledgement here: it is for a schedule, or a step follows without one. A team
+ * with neither may acknowledge in its paging service.
+ * @param {(record: NotificationRecord) => string[]} schedulesOf from `scheduleFinder`
+ * @param {ApiRoute[]} roots of the tree, and the implicit routes
+ * @returns {(record: NotificationRecord) => boolean}
+ */
+export function ackExpectation(schedulesOf, roots) {
+  const escalating = roots.flatMap((root) => keyedRoutes(root, "")).filter(({ escalates }) => escalates);
+  return (record) =>
+    record.reason === "not acknowledged" ||
+    schedulesOf(record).length > 0 ||
+    escalating.some(
+      ({ keyPrefix, addressees }) =>
+        record.groupKey.startsWith(keyPrefix) && addressees.includes(record.receiver),
+    );
+}
+
+/**
+ * A route and all below it: how its group keys begin, the receivers that it and its steps name, and whether it has a
+ * step for unacknowledged alerts.
  * @param {ApiRoute} route
  * @param {string} above the parent's key and a slash, or empty
- * @returns {{keyPrefix: string, addressees: string[]}[]}
+ * @returns {{keyPrefix: string, addressees: string[], escalates: boolean}[]}
  */
 function keyedRoutes(route, above) {
   const key = `${above}{${route.matchers.map(matcherFromApi).map(matcherInKey).join()}}`;
+  const steps = route.escalate ?? [];
   return [
-    { keyPrefix: `${key}:`, addressees: [route, ...(route.escalate ?? [])].map(({ receiver }) => receiver) },
+    {
+      keyPrefix: `${key}:`,
+      addressees: [route, ...steps].map(({ receiver }) => receiver),
+      escalates: steps.some((step) => step.if === "unacknowledged"),
+    },
     ...route.routes.flatMap((child) => keyedRoutes(child, `${key}/`)),
   ];
 }

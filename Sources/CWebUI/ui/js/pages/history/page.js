@@ -24,7 +24,7 @@ import {
   recordKind,
   withAcknowledgements,
 } from "../../model/records.js";
-import { scheduleFinder } from "../../model/schedule-pages.js";
+import { ackExpectation, scheduleFinder } from "../../model/schedule-pages.js";
 import { peopleOf } from "../../model/shifts.js";
 import { isoTime } from "../../text/calendar.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
@@ -124,13 +124,8 @@ export class HistoryPage {
     if (layout === "table")
       return this.#table.view(this.#ofKinds(shown.records, address.query.get("kind") ?? ""), period);
     if (layout !== "report") return this.#lanes.view(shown, all, layout);
-    return this.#report.view(this.#withSilences(shown.records, all), period, answer);
+    return this.#report.view(shown.records, period, answer);
   }
-
-  /** An acknowledgement counts for the alerts that it took, also if the filter is about their receiver. */
-  #withSilences = memoize((/** @type {HistoryRecord[]} */ shown, /** @type {HistoryRecord[]} */ all) =>
-    unique([...shown, ...all.filter(({ kind }) => kind === "silence")]),
-  );
 
   #dateFields() {
     const { from, to } = this.#range.period;
@@ -258,13 +253,16 @@ async function fetchHistory({ start, end, filter: chosen, layout }) {
   ]);
   const records = lists.flat();
   const shifts = await fetchShiftsDuring(records.filter(({ kind }) => kind === "notification"));
+  const roots = [...store.routes.slice(0, 1), ...store.implicitRoutes];
+  const schedulesOf = scheduleFinder(shifts, roots);
   return {
     records,
-    schedulesOf: scheduleFinder(shifts, [...store.routes.slice(0, 1), ...store.implicitRoutes]),
+    schedulesOf,
+    awaitsAck: ackExpectation(schedulesOf, roots),
     isDamaged,
     completeFrom: Math.max(0, ...lists.map((list) => Date.parse(list[most - 1]?.time ?? "") || 0)),
     keptFrom: Date.parse(status?.history?.oldest.others ?? ""),
-    members: schedules.flatMap(peopleOf),
+    members: unique([...schedules, ...shifts].flatMap(peopleOf)),
   };
 }
 

@@ -9,7 +9,7 @@ import { Memo } from "../../model/collections.js";
 import { TOGETHER } from "../../model/paging.js";
 import { ACK_STEPS, buildReport, medianOf, NIGHT } from "../../model/report.js";
 import { formatDuration, MINUTE } from "../../text/duration.js";
-import { formatNumber, plural } from "../../text/words.js";
+import { formatNumber, joinPresent, plural } from "../../text/words.js";
 
 /** @typedef {ReturnType<typeof buildReport>} Report */
 
@@ -24,14 +24,15 @@ export class HistoryReport {
    * Null if there is nothing to draw.
    * @param {HistoryRecord[]} records
    * @param {Period} wanted
-   * @param {{members: string[], completeFrom: number, keptFrom: number}} source the times from which all records
-   *   are loaded, and from which the server has any
+   * @param {import("../../model/report.js").ReportSource & {completeFrom: number, keptFrom: number}} source with the
+   *   times from which all records are loaded, and from which the server has any
    */
-  view(records, wanted, { members, completeFrom, keptFrom }) {
+  view(records, wanted, source) {
+    const { completeFrom, keptFrom } = source;
     const period = { from: Math.max(wanted.from, completeFrom), to: wanted.to };
     const minutes = [period.from, period.to].map((time) => Math.floor(time / MINUTE));
-    const report = this.#report.get([records, calendar, ...minutes], () =>
-      buildReport(records, period, severityScale, calendar, members),
+    const report = this.#report.get([records, source, calendar, ...minutes], () =>
+      buildReport(records, period, severityScale, calendar, source),
     );
     if (report.names.length + report.receivers.length === 0) return null;
     const gap =
@@ -84,22 +85,44 @@ function barTable(heads, rows) {
   );
 }
 
+/**
+ * Like `barTable`, for rows that begin with a name, its pages and its notifications. If nobody was paged, the bars show
+ * the notifications, because a phone has no other column.
+ * @param {string} subject
+ * @param {string[]} heads of the other columns
+ * @param {[Child, number, number, ...Child[]][]} rows
+ */
+function pagesTable(subject, heads, rows) {
+  const hasPages = rows.some(([, pages]) => pages > 0);
+  return barTable(
+    [subject, ...(hasPages ? ["Pages", "Notifications"] : ["Notifications", "Pages"]), ...heads],
+    rows.map(([name, pages, notifications, ...others]) =>
+      hasPages
+        ? [name, pages, formatNumber(notifications), ...others]
+        : [name, notifications, "0", ...others],
+    ),
+  );
+}
+
 /** @param {Report} report */
 function noiseChart({ names }) {
   const [top] = names;
+  const count = top?.pages
+    ? `caused ${plural(top.pages, "page")}`
+    : top?.notifications && `was in ${plural(top.notifications, "notification")}`;
   return reportPart(
     "The noisiest alerts",
-    top?.notifications
-      ? `${top.name || "An unnamed alert"} was in ${plural(top.notifications, "notification")}.`
-      : "Nobody was notified.",
-    barTable(
-      ["Alert", "Notifications", "Escalated", "Fired", "Typically lasted"],
-      names.map(({ name, notifications, escalations, fired, lasted }) => [
+    count ? `${top.name || "An unnamed alert"} ${count}.` : "Nobody was notified.",
+    pagesTable(
+      "Alert",
+      ["Escalated", "Fired", "Typically lasted"],
+      names.map(({ name, pages, notifications, escalations, fired, lasted }) => [
         h(
           "a",
           { href: linkWith({ filter: writeSelector([oneOf("alertname", [name])]), view: "table" }) },
           name || "Unnamed alert",
         ),
+        pages,
         notifications,
         formatNumber(escalations),
         formatNumber(fired),
@@ -152,24 +175,37 @@ function nightChart({ days }) {
 }
 
 /** @param {Report} report */
-function waitChart({ waits, authors }) {
+function waitChart({ waits, authors, incidents }) {
   const median = medianOf(waits);
   const longest = formatDuration(Math.max(0, ...waits));
-  return reportPart(
-    "Time to acknowledge",
+  /** @type {[string, number][]} */
+  const rows = ACK_STEPS.map((step, index) => [
+    step < Infinity ? formatDuration(step) : "longer",
+    waits.filter((wait) => wait <= step && wait > (ACK_STEPS[index - 1] ?? -1)).length,
+  ]);
+  if (incidents.all > 0) rows.push(["never", incidents.unanswered]);
+  const times =
     median === undefined
       ? "No notified alert was acknowledged."
-      : `Typically ${formatDuration(median)} after the first notification, at most ${longest}.`,
-    waits.length > 0 &&
-      barTable(
-        ["Within", "Acknowledgements"],
-        ACK_STEPS.map((step, index) => [
-          step < Infinity ? formatDuration(step) : "longer",
-          waits.filter((wait) => wait <= step && wait > (ACK_STEPS[index - 1] ?? -1)).length,
-        ]),
+      : `Acknowledgements came typically ${formatDuration(median)} after the first notification, and at most ${longest}.`;
+  return reportPart(
+    "Time to acknowledge",
+    joinPresent([incidents.unanswered > 0 && unansweredSentence(incidents), times], " "),
+    waits.length + incidents.all > 0 && barTable(["Within", "Count"], rows),
+    incidents.all > 0 &&
+      h(
+        "p.small.faint",
+        "An incident is a group of alerts that paged a person through a schedule or on a route with steps.",
       ),
     authors.length > 0 && barTable(["By", "Acknowledgements"], authors),
   );
+}
+
+/** @param {Report["incidents"]} incidents */
+function unansweredSentence({ all, unanswered, stillFiring }) {
+  const count = `${formatNumber(unanswered)} of ${plural(all, "critical incident")}`;
+  const firing = stillFiring > 0 ? `; ${formatNumber(stillFiring)} of them had not ended yet` : "";
+  return `${count} ${unanswered === 1 ? "was" : "were"} never acknowledged or silenced${firing}.`;
 }
 
 /** @param {Report} report */
@@ -178,10 +214,12 @@ function receiverChart({ receivers }) {
   return reportPart(
     "Receivers",
     failed ? `${plural(failed, "attempt")} failed.` : "No attempt failed.",
-    barTable(
-      ["Receiver", "Notifications", "Escalated", "Failed attempts"],
+    pagesTable(
+      "Receiver",
+      ["Escalated", "Failed attempts"],
       receivers.map((one) => [
         one.name,
+        one.pages,
         one.delivered,
         formatNumber(one.escalations),
         h("span", { class: [one.failed > 0 && "bad"] }, formatNumber(one.failed)),
