@@ -25,7 +25,10 @@ def reader_of(machine, amserver, amtool):
 
 
 def test_the_steps_of_routing_add_up_to_its_example():
-    *steps, suite = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/guides/routing.md").read_text(), re.DOTALL)
+    guide = (ROOT / "docs/guides/routing.md").read_text()
+    *steps, suite = re.findall(r"```yaml\n(.*?)```", guide, re.DOTALL)
+    # The digest is a recipe of its own, which test_short_recipes.py runs.
+    steps.remove(block("routing", "Keep quiet outside office hours", "yaml", number=2))
 
     def lines(name):
         return (ROOT / "examples/routing" / name).read_text().splitlines()[1:]
@@ -115,7 +118,7 @@ def test_the_recipes_for_working_hours_page_in_the_morning(rota_reader):
         start: 2026-01-06 03:02
         tests:
           - name: working hours
-            alerts: [{labels: {alertname: Late, service: reports}}]
+            alerts: [{labels: {alertname: Late, service: reports, severity: critical}}]
             until: Tue 09:16
             expect:
               - {at: ['Tue 09:00', 'Tue 09:05'], receiver: engineer-1}

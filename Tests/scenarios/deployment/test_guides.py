@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 from xml.etree import ElementTree
 
 import pytest
+import yaml
 
 from scenarios.deployment.reader import Reader, block
 from scenarios.support import ROOT, eventually, free_port, localized
@@ -189,10 +190,19 @@ def test_on_call_sets_up_a_rotation_that_texts_and_calls(reader, twilio):
     assert f"{reader.url}/ack/" in message.fields["Body"]
     action = next(ElementTree.fromstring(call.fields["Twiml"]).iter("Gather")).attrib["action"]
     assert reader.machine.client().post(reader.url + urlsplit(action).path, data={"Digits": "1"}).ok
-    reader.awaits("amtool alert explain DiskFull", "acknowledged by engineer-2")
+    reader.awaits("amtool alert explain DiskFull", "acknowledged by engineer-2@example.org")
     assert "replacing the disk" in reader.type(block("on-call", "Acknowledge"))
     reader.type("amtool heartbeat backup")
-    assert reader.type("amtool config routes test alertname=Watchdog") == "nobody\n"
+    for labels, receiver in {
+        "alertname=Watchdog severity=none": "nobody",
+        "alertname=InfoInhibitor severity=none": "nobody",
+        "alertname=Slow severity=warning": "team",
+        "alertname=Slow severity=info": "team",
+    }.items():
+        assert reader.type(f"amtool config routes test {labels}") == receiver + "\n"
+    for heartbeat in yaml.safe_load(block("on-call", "Notice a dead Prometheus", "yaml"))["heartbeats"]:
+        severity = heartbeat["labels"]["severity"]
+        assert reader.type(f"amtool config routes test severity={severity}") == "on-call\n"
     assert "engineer-1" in reader.type(block("on-call", "See your shifts"))
     assert "Notifies engineer-2 (text message)" in reader.type(block("on-call", "Page a team"))
 
