@@ -70,7 +70,7 @@ extension Alertmanager {
         } else if hasWaited {
             beginFlush(index, late: now.steady - group.dueAt)
         } else if onCall.isUrgent(group: index) || tables.labels.texts.isManualPage(group.labels)
-            || !backlog.postpones(timer, of: tables.routes.entries[group.route], at: now.steady)
+            || !backlog.postponeIfFull(timer, of: tables.routes.entries[group.route], at: now.steady)
         {
             beginFlush(index)
         }

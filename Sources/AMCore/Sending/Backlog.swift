@@ -9,7 +9,8 @@ internal import AMText
 /// One integration may send to several hosts, and a host that hangs must not block the others. So the wait
 /// ends after `Limits.backlogWait`. It is extended only while attempts keep ending quickly.
 ///
-/// A quiet route does not wait at all: see `BacklogBypass`.
+/// A quiet route does not wait at all: see `BacklogBypass`. Neither does a group that is urgent or a manual
+/// page (`groupIsDue`), nor a delivery that a `DeliveryQueue` paces (`waitInBacklog`).
 struct Backlog: Sendable {
     /// The postponed timers of one receiver's groups, or of one integration's deliveries.
     private struct Queue: Sendable {
@@ -63,7 +64,7 @@ struct Backlog: Sendable {
     }
 
     /// Stores the timer of a group if the group has to wait, and returns whether it does.
-    mutating func postpones(
+    mutating func postponeIfFull(
         _ timer: TimerQueue.Item, of entry: borrowing RouteTable.Entry, at now: SteadyTime
     ) -> Bool {
         guard !loads.isEmpty || !queues.isEmpty else { return false }
@@ -138,6 +139,7 @@ struct AttemptLoad: Sendable {
     let route: ByteKey?
     /// `Notification.weight`.
     let weight: Int
-    /// Whether it began without a wait while its integration was at capacity.
+    /// Whether it began without a wait while its integration was at capacity. This is inferred when the
+    /// attempt begins, so it is also true for a paced delivery or a handover notice, which never asked to skip.
     let hasSkipped: Bool
 }
