@@ -42,6 +42,9 @@ package protocol IntegrationSection: Sendable, Hashable {
     static var defaultPause: GoDuration { get }
     /// The default pause, for kinds where it depends on the entry's settings.
     var defaultPause: GoDuration { get }
+    /// The interval between the retries of rate-limited messages if the entry does not set `pause`. It is for
+    /// services that punish repeated requests. The default is zero: each group retries by itself.
+    static var rateLimitPause: GoDuration { get }
     /// How long an attempt may run, however short `group_interval` is. It is for services that are often slow
     /// and cannot recognize a repeated message. The default is zero.
     static var minAttemptTime: GoDuration { get }
@@ -85,6 +88,7 @@ extension IntegrationSection {
     package static var opensIncidents: Bool { false }
     package static var isOwn: Bool { false }
     package static var isTimeoutOwn: Bool { true }
+    package static var rateLimitPause: GoDuration { .zero }
     package static var minAttemptTime: GoDuration { .zero }
     package var defaultPause: GoDuration { Self.defaultPause }
     package var queuePriority: Int { 0 }

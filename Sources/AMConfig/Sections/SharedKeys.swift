@@ -43,6 +43,7 @@ extension SharedKeys: IntegrationSection {
     static var rings: Bool { Base.rings }
     static var defaultTemplates: String { Base.defaultTemplates }
     static var defaultPause: GoDuration { Base.defaultPause }
+    static var rateLimitPause: GoDuration { Base.rateLimitPause }
     static var minAttemptTime: GoDuration { Base.minAttemptTime }
     var server: String { base.server }
     var defaultPause: GoDuration { base.defaultPause }
@@ -128,7 +129,8 @@ extension SharedKeys: ReceiverEntry {
         reference.timeout = timeout
         reference.minAttemptTime = Self.minAttemptTime
         reference.pause = pause ?? defaultPause
-        guard reference.pause > .zero else { return reference }
+        if pause == nil { reference.rateLimitPause = Self.rateLimitPause }
+        guard reference.pause > .zero || reference.rateLimitPause > .zero else { return reference }
         func hash(_ text: String) -> UInt64 {
             var digest = ContentDigest()
             digest.add(text)

@@ -159,7 +159,7 @@ extension Alertmanager {
         }
         flush.deliveries[i] = new
         // A queue applies the service's `Retry-After` itself.
-        let asked = queues.index(of: new.id) == nil ? Backoff.asked(in: outcome, options.limits) : .zero
+        let asked = queues.paces(new.id) ? .zero : Backoff.asked(in: outcome, options.limits)
         guard asked <= .zero else { return delay(&flush, i, until: now.steady + asked) }
         flush.updateAlerts(of: i, tables, at: now.wall)
         advance(&flush, i)

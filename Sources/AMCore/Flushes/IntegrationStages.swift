@@ -37,12 +37,12 @@ extension Alertmanager {
         return .drop
     }
 
-    /// Delays a delivery once while its integration has too many attempts in flight. Integrations with a
-    /// queue are exempt, because the queue limits their attempts.
+    /// Delays a delivery once while its integration has too many attempts in flight. One that a queue
+    /// controls is exempt, because the queue limits its attempts.
     mutating func waitInBacklog(_ flush: inout Flush, _ i: Int) -> StageResult {
         let (id, route) = (flush.deliveries[i].id, ByteKey(tables.route(of: flush.group).identity))
-        guard !flush.deliveries[i].wasInBacklog, backlog.holds(route, at: id), queues.index(of: id) == nil,
-            !flush.sentPositions(of: i).isEmpty
+        guard !flush.deliveries[i].wasInBacklog, backlog.holds(route, at: id),
+            !queues.controls(flush.itemID(of: i, tables)), !flush.sentPositions(of: i).isEmpty
         else { return .pass }
         flush.deliveries[i].wasInBacklog = true
         backlog.postpone(flush.retryTimer(of: i, timers.nextToken()), of: route, for: id, at: now.steady)

@@ -82,7 +82,7 @@ extension Alertmanager {
         let asked = Backoff.asked(in: outcome, options.limits)
         let wait = max(mayRetry ? .zero : options.limits.rejectedHandoverRetry, asked)
         let (id, firing) = (owed.id, [owed.notice.alertHash])
-        if !mayRetry, queues.index(of: id.integration) != nil { return owed.dueAt = now.steady + wait }
+        if !mayRetry, queues.paces(id.integration) { return owed.dueAt = now.steady + wait }
         owed.dueAt = arrangeRetry(of: &owed.delivery, as: id, firing: firing, from: now.steady, atLeast: wait)
     }
 }

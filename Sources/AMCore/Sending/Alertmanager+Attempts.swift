@@ -128,7 +128,7 @@ extension Alertmanager {
         of delivery: inout Delivery, as id: QueueItem.ID, firing: @autoclosure () -> [UInt64],
         from begin: SteadyTime, atLeast wait: GoDuration
     ) -> SteadyTime? {
-        if let index = queues.index(of: id.integration) {
+        if let index = queues.index(of: id.integration), queues.paces(id.integration) || delivery.lastFault == .tooFast {
             delivery.state = .deferred
             var item = QueueItem(id, delivery, firing: firing())
             item.followsFailure = true

@@ -80,7 +80,7 @@ extension Alertmanager {
     /// always wait for the queue's timer, so that those that are due together become one message.
     /// - Parameter isRequestedByQueue: Whether the queue itself has requested this notification, because it is next.
     mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef, isRequestedByQueue: Bool) -> Bool {
-        guard let index = queues.index(of: id.integration) else { return true }
+        guard queues.controls(id), let index = queues.index(of: id.integration) else { return true }
         let mayLead = id.group == nil || integration.sender == nil
         let isFirst = queues.all[index].items.first.map { $0 == id } ?? true
         guard

@@ -2,17 +2,24 @@ internal import AMText
 
 /// Decides when the notifications for one destination are sent: in which order, how far apart, and how soon
 /// after a failure. It also says which of those that wait count as failed.
+///
+/// A queue for an integration's `pause` paces all of its notifications. A queue for its `rateLimitPause` has
+/// only those that the service has rejected with a rate limit, and the other attempts go past it.
 struct DeliveryQueue: Sendable {
     /// What a queue protects from too many messages: something that a service rate limits, or the person who
     /// is called. It identifies the queue across reloads.
     enum Destination: Sendable, Hashable {
         case shared(kind: String, UInt64)
         case integration(IntegrationID)
+        /// Only the rate-limited notifications for a destination. They share no queue with an integration
+        /// that has a `pause`, which may be far longer or shorter.
+        indirect case rateLimited(Destination)
 
         init(_ integration: IntegrationRef, of receiver: Receiver) {
-            self =
+            let whole: Destination =
                 integration.destination.map { .shared(kind: integration.kind, $0) }
                 ?? .integration(IntegrationID(integration, of: receiver))
+            self = integration.pause > .zero ? whole : .rateLimited(whole)
         }
 
         /// The kind of its integrations.
@@ -20,6 +27,7 @@ struct DeliveryQueue: Sendable {
             switch self {
             case .shared(let kind, _): kind
             case .integration(let id): id.kind
+            case .rateLimited(let whole): whole.kind
             }
         }
     }
@@ -63,7 +71,7 @@ struct DeliveryQueue: Sendable {
     }
 
     let destination: Destination
-    /// The minimum time between the starts of two attempts: the longest `pause` of its integrations.
+    /// The minimum time between the starts of two attempts: the longest pause of its integrations.
     var interval = GoDuration.zero
     private(set) var items = QueueItems()
     private(set) var health = DestinationHealth()
@@ -87,6 +95,9 @@ struct DeliveryQueue: Sendable {
     init(_ destination: Destination, _ limits: Limits) {
         (self.destination, self.limits) = (destination, limits)
     }
+
+    /// Whether only rate-limited notifications wait in it.
+    var isForRateLimited: Bool { if case .rateLimited = destination { true } else { false } }
 
     /// Whether an attempt may begin.
     /// - Parameter peerWait: How much longer than the interval this node waits after another one has delivered.
@@ -146,9 +157,16 @@ struct DeliveryQueue: Sendable {
         var item = wanted
         let old = items[item.id]
         nextNumber += 1
-        let time = now.steady + (.zero - item.precedence(replacing: old, limits))
-        item.rank = QueueItem.Rank(time: time, number: nextNumber)
+        // Of rate-limited items the newest goes first, as first attempts do. Otherwise a page that is rejected
+        // once would wait for the whole storm.
+        // Scene: `a rejected page overtakes the storm that was rejected before it`
+        let order: SteadyTime = isForRateLimited ? SteadyTime(nanoseconds: -now.steady.nanoseconds) : now.steady
+        let headStart = item.precedence(replacing: old, keepsNews: isForRateLimited, limits)
+        item.rank = QueueItem.Rank(time: order + (.zero - headStart), number: nextNumber)
         if let old {
+            // Without the queue, this flush would make an attempt, however long the service has asked to wait.
+            // Scene: `a long wait that the service asks for ends at the next flush`
+            if isForRateLimited { retryAt = nil }
             item.rank = min(item.rank, old.rank)
             let hasFailed = old.delivery.lastFault != .tooFast || health.failingSince != nil
             if old.followsFailure, hasFailed { actions.append(.expired(old)) }
@@ -191,11 +209,15 @@ struct DeliveryQueue: Sendable {
     private mutating func backOff(
         _ fault: DeliveryFault, begin: SteadyTime, retryAt next: SteadyTime, _ now: Now
     ) {
+        health.unansweredSince = nil
+        // A failure that its own flush retries matters only to the items that wait now. If the destination
+        // stayed down, a later rate limit would count as a failure at once.
+        // Scene: `an earlier outage does not turn a rate limit into a failure`
+        if isForRateLimited, fault != .tooFast, items.isEmpty { return }
         // Do not shorten a wait that is already running. That is the backoff of an earlier failure, or the
         // interval after a newer attempt.
         let intervalEnd = startedAt.flatMap { $0 > begin ? $0 + interval : nil }
         retryAt = max(next, retryAt ?? intervalEnd ?? next)
-        health.unansweredSince = nil
         if fault == .destination {
             goDown(now)
         } else if health.rejectingSince == nil {

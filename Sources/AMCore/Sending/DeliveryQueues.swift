@@ -1,7 +1,7 @@
 internal import AMText
 
-/// The queues of the destinations that have a `pause`. Notifications for any other integration are sent at
-/// once, and are retried by their own flush. Views copy this value.
+/// The queues of the destinations that have a `pause` or a `rateLimitPause`. Any other notification is sent at
+/// once, and is retried by its own flush. Views copy this value.
 struct DeliveryQueues: Sendable {
     /// In the order of the configuration.
     var all: [DeliveryQueue] = []
@@ -10,6 +10,12 @@ struct DeliveryQueues: Sendable {
 
     /// The queue of an integration, or nil if it has none.
     func index(of id: IntegrationID) -> Int? { all.isEmpty ? nil : byIntegration[id]?.index }
+
+    /// Whether all notifications of an integration pass through a queue.
+    func paces(_ id: IntegrationID) -> Bool { index(of: id).map { !all[$0].isForRateLimited } ?? false }
+
+    /// Whether a queue decides when a notification is sent.
+    func controls(_ id: QueueItem.ID) -> Bool { paces(id.integration) || self[id] != nil }
 
     subscript(id: QueueItem.ID) -> QueueItem? { index(of: id.integration).flatMap { all[$0].items[id] } }
 
@@ -28,14 +34,16 @@ struct DeliveryQueues: Sendable {
     }
 
     /// Makes the queues of the configuration. Items keep their order, also if they change queues.
-    /// - Returns: The items whose integrations no longer have a queue.
+    /// - Returns: The items whose integrations no longer have a queue, or have gained or lost their `pause`.
     mutating func configure(_ tables: Tables, _ limits: Limits, at now: Now) -> [QueueItem.ID] {
         let old = all
         let known = Dictionary(uniqueKeysWithValues: old.map { ($0.destination, $0) })
         var indexByDestination: [DeliveryQueue.Destination: Int] = [:]
         (all, byIntegration, throttled) = ([], [:], ThrottledIntegrations())
         for receiver in tables.settings.receivers {
-            for integration in receiver.integrations where integration.pause > .zero {
+            for integration in receiver.integrations {
+                let pause: GoDuration = integration.pause > .zero ? integration.pause : integration.rateLimitPause
+                guard pause > .zero else { continue }
                 let destination = DeliveryQueue.Destination(integration, of: receiver)
                 let index = indexByDestination[destination] ?? all.count
                 if index == all.count {
@@ -43,7 +51,7 @@ struct DeliveryQueues: Sendable {
                     all.append(known[destination] ?? DeliveryQueue(destination, limits))
                     all[index].reset()
                 }
-                all[index].interval = max(all[index].interval, integration.pause)
+                all[index].interval = max(all[index].interval, pause)
                 byIntegration[IntegrationID(integration, of: receiver)] = (index, integration.sendResolved)
             }
         }
@@ -56,11 +64,13 @@ struct DeliveryQueues: Sendable {
             }
         }
         var unqueued: [QueueItem.ID] = []
-        for item in old.flatMap(\.items.all) {
-            if let index = index(of: item.id.integration) {
-                all[index].adopt(item)
-            } else {
-                unqueued.append(item.id)
+        for queue in old {
+            for item in queue.items.all {
+                if let index = index(of: item.id.integration), all[index].isForRateLimited == queue.isForRateLimited {
+                    all[index].adopt(item)
+                } else {
+                    unqueued.append(item.id)
+                }
             }
         }
         return unqueued

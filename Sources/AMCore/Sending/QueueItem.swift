@@ -23,7 +23,8 @@ struct QueueItem: Sendable {
 
     /// Orders the items of a queue. The lowest rank is sent first.
     struct Rank: Sendable, Comparable {
-        /// When the item was added, minus the head start that an urgent item gets (`precedence`).
+        /// When the item was added, minus the head start that an urgent item gets (`precedence`). A queue that
+        /// sends the newest item first negates the former.
         var time = SteadyTime(nanoseconds: 0)
         /// A sequence number that orders items with equal times.
         var number: UInt64 = 0
@@ -57,10 +58,12 @@ struct QueueItem: Sendable {
 
     /// Returns the item's head start: it overtakes items that were added up to this much earlier. Because the
     /// priority is a duration, no item waits forever.
-    /// - Parameter old: The item that it replaces.
-    func precedence(replacing old: QueueItem?, _ limits: Limits) -> GoDuration {
+    /// - Parameters:
+    ///   - old: The item that it replaces.
+    ///   - keepsNews: Whether new firing alerts keep their head start after a failed attempt.
+    func precedence(replacing old: QueueItem?, keepsNews: Bool, _ limits: Limits) -> GoDuration {
         let isKnown = old.map { $0.delivery.reason.announcesFiring && Set($0.firing).isSuperset(of: firing) }
-        let isNews = !followsFailure && delivery.reason.announcesFiring && isKnown != true
+        let isNews = (keepsNews || !followsFailure) && delivery.reason.announcesFiring && isKnown != true
         let isStep = delivery.reason.escalation != nil
         // One level of the integration's `priority` outweighs an escalation step and new alerts together.
         let levels = 3 * delivery.integration.priority + (isStep ? 1 : 0) + (isNews ? 1 : 0)

@@ -1,6 +1,6 @@
 package import AMText
 
-/// A notification that waits in the queue of an integration with `pause`, as a view shows it.
+/// A notification that waits in the queue of its destination, as a view shows it.
 package struct WaitingNotification: Sendable, Hashable {
     package var integration: IntegrationID
     /// Its position in the queue, from 1.
@@ -26,7 +26,7 @@ extension AlertmanagerView {
         }
     }
 
-    /// The number of queued notifications for each kind of integration that has a `pause`. Sorted by kind.
+    /// The number of queued notifications for each kind of integration that has a queue. Sorted by kind.
     package var waitingCounts: [(kind: String, count: Int)] {
         Dictionary(queues.all.map { ($0.destination.kind, $0.items.count) }, uniquingKeysWith: +)
             .map { (kind: $0.key, count: $0.value) }.sorted { $0.kind < $1.kind }
@@ -38,9 +38,9 @@ extension AlertmanagerView {
             let late = queue.items.all.first {
                 now - ($0.delivery.firstFlushedAt ?? now) > Self.longWait
             }
-            let cause =
-                queue.health.failingSince == nil
-                ? "for its pause of \(queue.interval)" : "because attempts fail"
+            let pace: String =
+                queue.isForRateLimited ? "for the service's rate limit" : "for its pause of \(queue.interval)"
+            let cause = queue.health.failingSince == nil ? pace : "because attempts fail"
             return late.map {
                 "notifications to \($0.delivery.id.name) have waited more than "
                     + "\(Self.longWait.prometheusText) \(cause)"

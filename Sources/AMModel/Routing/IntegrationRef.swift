@@ -33,6 +33,9 @@ package struct IntegrationRef: Sendable, Hashable {
     package var minAttemptTime: GoDuration = .zero
     /// The minimum time between the starts of two attempts, over all groups. Zero means no minimum.
     package var pause = GoDuration.zero
+    /// Without a `pause`, the minimum time between the attempts of notifications that the service has rejected
+    /// with a rate limit, over all groups. Zero if they are retried like any other failure.
+    package var rateLimitPause: GoDuration = .zero
     /// A hash of the destination. Integrations of one kind that have a pause and the same hash share the
     /// pause. Nil if the pause is not shared.
     package var destination: UInt64?

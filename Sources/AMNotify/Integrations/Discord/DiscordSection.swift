@@ -63,6 +63,9 @@ extension DiscordSection: IntegrationSection {
 
     package static let rings = false
     package static let defaultPause = GoDuration.zero
+    /// A channel accepts 30 messages a minute, and Discord bans an address after 10,000 responses with 429 in
+    /// ten minutes. A `defaultPause` would make a page wait behind a storm that Discord has not rejected yet.
+    package static let rateLimitPause: GoDuration = .seconds(2)
     package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
     package var server: String { "" }
 
