@@ -94,17 +94,18 @@ extension Alertmanager {
         for record in records {
             let changedAt = tables.silences.lastChange(record.id)
             let before = tables.silences[record.id]
+            let matched: [AlertSlot]?
             switch SilenceMerge.decide(record, knownSince: changedAt, now: now.wall) {
             case .known where before == nil:
                 if let changedAt { reply(outdated: record, expiredAt: changedAt) }
                 continue
             case .known:
                 guard let before, SilenceMerge.winsTie(record, against: before) else { continue }
-                replace(record.silence())
+                matched = replace(record.silence())
             case .expired: continue
             case .added where record.endsAt + options.retention <= now.wall: continue
-            case .newer where before != nil: replace(record.silence())
-            case .added, .newer: add(record.silence())
+            case .newer where before != nil: matched = replace(record.silence())
+            case .added, .newer: matched = add(record.silence())
             }
             if let silence = tables.silences[record.id] {
                 if silence.isBroken { counters.silenceCompileErrors += 1 }
@@ -114,7 +115,7 @@ extension Alertmanager {
                     let fields = [LogField("silence", silence.id)]
                     log(LogLine(.debug, "Gossiping new silence", component: "silences", fields))
                 }
-                sendToOnCall(.silenceChanged(silence))
+                sendToOnCall(.silenceChanged(silence, matched: matched))
                 if silence.isOverride { changesOverrides = true }
             }
             if let before, before.isOverride {

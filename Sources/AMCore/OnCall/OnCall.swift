@@ -4,8 +4,9 @@ internal import AMText
 enum OnCallInput {
     /// An alert ended, began again, or lost a silence.
     case alertChanged(AlertSlot)
-    /// A silence was created, changed, merged or restored.
-    case silenceChanged(Silence)
+    /// A silence was created, changed, merged or restored. `matched` has the slots of its alerts if the engine
+    /// has just searched them, which may take a scan of all values of a label.
+    case silenceChanged(Silence, matched: [AlertSlot]? = nil)
     /// The new number of each silence, or nil for a removed one.
     case silencesRenumbered(SilenceRenumbering)
     /// The overrides of these on-call receivers have changed.
@@ -103,7 +104,7 @@ struct OnCall: Sendable {
         now = moment
         switch input {
         case .alertChanged(let slot): alertChanged(slot, tables)
-        case .silenceChanged(let silence): silenceChanged(silence, tables)
+        case .silenceChanged(let silence, let matched): silenceChanged(silence, matched: matched, tables)
         case .silencesRenumbered(let numbers): renumberSilenceWatches(numbers)
         case .overridesChanged(let names): overridesChanged(of: names, tables)
         case .entryMerged(let key):
@@ -171,10 +172,10 @@ struct OnCall: Sendable {
         for number in tables.alerts[slot].silences { scheduleReview(silence: number, in: limits.reviewDelay) }
     }
 
-    private mutating func silenceChanged(_ silence: Silence, _ tables: Tables) {
+    private mutating func silenceChanged(_ silence: Silence, matched: [AlertSlot]?, _ tables: Tables) {
         if silence.isAcknowledgement { hasAcknowledgements = true }
         if silence.isAcknowledgement || !watches.isEmpty {
-            for slot in SilencedSlots.find(silence, tables.labels, tables.alerts) {
+            for slot in matched ?? SilencedSlots.find(silence, tables.labels, tables.alerts) {
                 for group in tables.alerts[slot].groups {
                     var delay = GoDuration.zero
                     if silence.isAcknowledgement {

@@ -44,16 +44,20 @@ extension Alertmanager {
     }
 
     /// Adds a silence, and records it in the alerts that it matches.
-    mutating func add(_ silence: Silence) {
+    /// - Returns: Their slots.
+    @discardableResult
+    mutating func add(_ silence: Silence) -> [AlertSlot] {
         let number = tables.silences.insert(silence, &tables.labels)
-        for slot in SilencedSlots.find(silence, tables.labels, tables.alerts) {
-            tables.alerts[slot].silences.append(number)
-        }
+        let matched: [AlertSlot] = SilencedSlots.find(silence, tables.labels, tables.alerts)
+        for slot in matched { tables.alerts[slot].silences.append(number) }
+        return matched
     }
 
     /// Replaces a silence by another version of it.
-    mutating func replace(_ silence: Silence) {
-        guard let (number, before) = tables.silences.replace(silence, &tables.labels) else { return }
+    /// - Returns: The slots of the alerts that it matches, or nil if they were not searched.
+    @discardableResult
+    mutating func replace(_ silence: Silence) -> [AlertSlot]? {
+        guard let (number, before) = tables.silences.replace(silence, &tables.labels) else { return nil }
         let matched = SilencedSlots.find(silence, tables.labels, tables.alerts)
         for slot in Set(SilencedSlots.find(before, tables.labels, tables.alerts)).subtracting(matched)
             .sorted()
@@ -62,6 +66,7 @@ extension Alertmanager {
             sendToOnCall(.alertChanged(slot))
         }
         for slot in matched { tables.alerts[slot].insert(silence: number) }
+        return matched
     }
 
     /// Removes ended silences from `Alert.silences`, so that they cost nothing from now on. If the clock was

@@ -100,8 +100,8 @@ extension Alertmanager {
                 silence.startsAt = now.wall
             }
             ensureUpdatedAtIncreases(&silence)
-            replace(silence)
-            publish(silence, .updated, by: actor)
+            let matched: [AlertSlot]? = replace(silence)
+            publish(silence, .updated, by: actor, matched: matched)
             return silence
         case .create(let silence, let expired):
             if var expired {
@@ -109,8 +109,8 @@ extension Alertmanager {
                 replace(expired)
                 publish(expired, .expired, by: actor)
             }
-            add(silence)
-            publish(silence, .created, by: actor)
+            let matched: [AlertSlot] = add(silence)
+            publish(silence, .created, by: actor, matched: matched)
             return silence
         }
     }
@@ -167,13 +167,15 @@ extension Alertmanager {
         }
     }
 
+    /// - Parameter matched: The slots of the alerts that it matches, if the caller has searched them.
     mutating func publish(
-        _ silence: Silence, _ action: SilenceEvent.Action, by actor: SilenceEvent.Actor = .server
+        _ silence: Silence, _ action: SilenceEvent.Action, by actor: SilenceEvent.Actor = .server,
+        matched: [AlertSlot]? = nil
     ) {
         events?.add(.silence(SilenceEvent(action, silence, by: actor)))
         out.changes.append(.silence(silence))
         publishWhenWritten(.silence(silence))
-        sendToOnCall(.silenceChanged(silence))
+        sendToOnCall(.silenceChanged(silence, matched: matched))
         if options.logSilences {
             let message =
                 switch action {

@@ -36,10 +36,23 @@ enum SilencedSlots {
         if let values = matcher.listedValues {
             return Array(Set(values.compactMap { find($0) }))
         }
-        let (required, texts) = (matcher.requiredTexts, labels.texts)
-        return texts.names[Int(name)].labels.filter {
-            texts.value(of: $0, has: required) && matcher.matches($0, in: texts)
-        }
+        let texts = labels.texts
+        var found: ContiguousArray<LabelID> = texts.names[Int(name)].labels
+        for text in matcher.requiredTexts { found = withText(text, among: found, texts.entries) }
+        return found.filter { matcher.matches($0, in: texts) }
+    }
+
+    /// Returns the labels whose values contain a text.
+    ///
+    /// For 5,000 silences and 100,000 hosts the loop runs 500 million times, so it must retain nothing. It uses
+    /// only its arguments, which the caller keeps alive.
+    @inline(never)
+    private static func withText(
+        _ text: RequiredText, among labels: ContiguousArray<LabelID>, _ entries: Chunked<Int, LabelEntry>
+    ) -> ContiguousArray<LabelID> {
+        var found: ContiguousArray<LabelID> = []
+        for label in labels where text.isFound(in: entries[Int(label)].packed.unretained) { found.append(label) }
+        return found
     }
 
     /// The slots of the alerts that may match all matchers: those accepted by the most selective `=` or `=~`

@@ -17,10 +17,15 @@ package struct RequiredText: Sendable, Hashable {
     init(infix: String) { (bytes, isPrefix) = (Array(infix.utf8.suffix(Self.maxLength)), false) }
 
     package func isFound(in value: UnsafeRawBufferPointer) -> Bool {
-        guard let first = bytes.first else { return true }
-        guard bytes.count <= value.count else { return false }
-        return (0...(isPrefix ? 0 : value.count - bytes.count)).contains {
-            value[$0] == first && value[$0...].starts(with: bytes)
+        // Compare through a pointer, because an iterator over `bytes` would retain the array each time.
+        bytes.withUnsafeBytes { text in
+            guard let first = text.first else { return true }
+            guard text.count <= value.count else { return false }
+            for start in 0...(isPrefix ? 0 : value.count - text.count) where value[start] == first {
+                let part = UnsafeRawBufferPointer(rebasing: value[start..<start + text.count])
+                if part.sameBytes(as: text) { return true }
+            }
+            return false
         }
     }
 }
