@@ -17,6 +17,7 @@ extension Alertmanager {
         attempts.begin(notification.id, for: owner, load: load)
         backlog.attemptBegan(load)
         var notification = notification
+        if load.hasSkipped { notification.hasSkippedBacklog = true }
         if !delivery.wasLate {
             notification.sendDeadline = cluster?.sendDeadline(after: now.steady, options.limits)
         }

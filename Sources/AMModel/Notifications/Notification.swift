@@ -49,6 +49,8 @@ package struct Notification: Sendable {
     /// If sending has not begun by this time, the notification is dropped, because another node may have sent
     /// it meanwhile. The engine then decides again whether to notify. Nil means no limit.
     package var sendDeadline: SteadyTime?
+    /// Whether it has skipped the backlog, in which other notifications of its integration wait.
+    package var hasSkippedBacklog: Bool = false
     /// The tracing span that covers all attempts, or nil if tracing is off.
     package var trace: TraceContext?
     /// The number of the attempt, from 1.

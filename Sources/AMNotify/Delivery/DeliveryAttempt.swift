@@ -53,7 +53,7 @@ package enum DeliveryAttempt {
             observed.recordSecret(token)
         }
         let (http, now, kind) = (context.http, context.machine.now, notification.integration.kind)
-        let owner = IntegrationID(notification).name
+        let owner = notification.connectionOwner
         observed.http = { request in
             if let late = await collector.note(request) {
                 return .failure(TransportFailure(.setup, late.text))
@@ -77,7 +77,7 @@ package enum DeliveryAttempt {
             ending.statusRequest?.request.dialer = kind
             // The HTTP client divides its connections among owners. Give status requests their own owner, so
             // that they do not delay this integration's notifications if they hang.
-            ending.statusRequest?.request.owner = "status of " + owner
+            ending.statusRequest?.request.owner = "status of " + IntegrationID(notification).name
             return ending
         } catch {
             let (failure, response) = (

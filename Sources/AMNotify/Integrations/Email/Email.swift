@@ -207,7 +207,7 @@ package struct Email: Integration {
         let left = context.millisecondsLeft(notification)
         var server = MailServer(
             host: host, port: port, isImplicitTLS: isImplicitTLS, tls: tls, timeoutMilliseconds: left)
-        server.owner = IntegrationID(notification).name
+        server.owner = notification.connectionOwner
         // A server that expects implicit TLS never greets a plain connection, so limit the wait, and report
         // that mistake. Other servers are busy or delay their greeting on purpose, so each retry waits longer.
         if !isImplicitTLS {
