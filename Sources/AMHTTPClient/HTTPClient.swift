@@ -126,7 +126,7 @@ package final class HTTPClient: Sendable {
     ) async throws(TransportFailure) -> String {
         try await tokens.authorization(
             options, userAgent: userAgent, timeoutMilliseconds: timeoutMilliseconds
-        ) { (tokenRequest) throws(TransportFailure) in try await self.perform(tokenRequest) }
+        ) { (tokenRequest) throws(TransportFailure) in try await self.perform(tokenRequest).get() }
     }
 
     /// Forgets a token that was rejected, so that the next request fetches a new one.
@@ -140,9 +140,19 @@ package final class HTTPClient: Sendable {
     /// Sends a request and waits for the response. If the options ask for OAuth 2.0, it fetches a token
     /// first. Cancelling the task cancels the request.
     package func send(_ request: OutgoingRequest) async throws(TransportFailure) -> IncomingResponse {
-        guard case .oauth2(let options) = request.options.authorization else {
-            return try await perform(request)
-        }
+        try await outcome(of: request).get()
+    }
+
+    /// Like `send`, but returns a failure instead of throwing it.
+    package func outcome(of request: OutgoingRequest) async -> Outcome {
+        if case .oauth2 = request.options.authorization { return await outcomeWithToken(of: request) }
+        return await perform(request)
+    }
+
+    /// Not inlined, so that its large frame is not part of every request that waits.
+    @inline(never)
+    private func outcomeWithToken(of request: OutgoingRequest) async -> Outcome {
+        guard case .oauth2(let options) = request.options.authorization else { return await perform(request) }
         let started = uptime
         var request = request
         request.options.authorization = .none
@@ -152,7 +162,7 @@ package final class HTTPClient: Sendable {
                 options, userAgent: request.headers["User-Agent"] ?? RequestLines.defaultUserAgent,
                 timeoutMilliseconds: request.timeoutMilliseconds)
         } catch {
-            throw QueuedRequest.failure(of: request, error.kind, error.text)
+            return .failure(QueuedRequest.failure(of: request, error.kind, error.text))
         }
         // The token takes precedence over every other authorization, including a user in the URL.
         request.headers.all.removeAll { $0.name.equalsIgnoringASCIICase("Authorization") }
@@ -161,7 +171,8 @@ package final class HTTPClient: Sendable {
             let spent = Int((uptime - started) / 1_000_000)
             request.timeoutMilliseconds = max(1, request.timeoutMilliseconds - spent)
         }
-        var response = try await perform(request)
+        let outcome: Outcome = await perform(request)
+        guard case .success(var response) = outcome else { return outcome }
         // A rejected token is fetched again at the next attempt.
         if response.status == 401 { forget(token, of: options) }
         // The caller does not know the token, so it could not redact it if the service echoes it.
@@ -169,12 +180,12 @@ package final class HTTPClient: Sendable {
             let credentials: String = String(token.drop { $0 != " " }.dropFirst())
             response.body = SecretRedactor(echoesOf: [credentials]).hide(response.body)
         }
-        return response
+        return .success(response)
     }
 
-    private func perform(_ request: OutgoingRequest) async throws(TransportFailure) -> IncomingResponse {
+    private func perform(_ request: OutgoingRequest) async -> Outcome {
         let id = queue.newID()
-        let outcome = await withTaskCancellationHandler {
+        return await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 post(id, request) { continuation.resume(returning: $0) }
                 // The cancellation handler may have run before the request was posted.
@@ -183,7 +194,6 @@ package final class HTTPClient: Sendable {
         } onCancel: {
             cancel(id)
         }
-        return try outcome.get()
     }
 
     /// Accepts no more requests, lets those in progress finish within the grace period, cancels the rest, and
@@ -195,6 +205,7 @@ package final class HTTPClient: Sendable {
         thread.join()
     }
 
+    @inline(never)
     private func post(
         _ id: SendID, _ request: OutgoingRequest, _ completion: @escaping @Sendable (Outcome) -> Void
     ) {

@@ -1,3 +1,4 @@
+internal import AMBytes
 package import AMModel
 internal import AMText
 
@@ -25,7 +26,7 @@ package struct Receipt: Sendable {
     /// The recipients that the notification did not reach, and why. Nil if it reached all of them.
     package var unreached: String?
     /// How to query the delivery status, or nil if the service does not report one.
-    var statusRequest: StatusRequest?
+    @Indirect var statusRequest: StatusRequest? = nil
 
     package init(keep: [LogEntry.ReceiverPair]? = nil, unreached: String? = nil) {
         self.keep = keep

@@ -129,7 +129,9 @@ extension Alertmanager {
         of delivery: inout Delivery, as id: QueueItem.ID, firing: @autoclosure () -> [UInt64],
         from begin: SteadyTime, atLeast wait: GoDuration
     ) -> SteadyTime? {
-        if let index = queues.index(of: id.integration), queues.paces(id.integration) || delivery.lastFault == .tooFast {
+        if let index = queues.index(of: id.integration),
+            queues.paces(id.integration) || delivery.lastFault == .tooFast
+        {
             delivery.state = .deferred
             var item = QueueItem(id, delivery, firing: firing())
             item.followsFailure = true

@@ -2,7 +2,7 @@ internal import AMText
 
 /// Postpones flushes and deliveries while their integrations have too many attempts in flight.
 ///
-/// An attempt uses about 20 kB plus its body, and only a few at a time get a connection. So a delivery waits
+/// An attempt uses about 10 kB plus its body, and only a few at a time get a connection. So a delivery waits
 /// here while its integration is at capacity, and a due group waits while all integrations of its receiver
 /// are. Only the timer is stored, in a few bytes, and `next` returns it to be fired again.
 ///

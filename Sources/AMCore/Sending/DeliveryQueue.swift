@@ -160,7 +160,8 @@ struct DeliveryQueue: Sendable {
         // Of rate-limited items the newest goes first, as first attempts do. Otherwise a page that is rejected
         // once would wait for the whole storm.
         // Scene: `a rejected page overtakes the storm that was rejected before it`
-        let order: SteadyTime = isForRateLimited ? SteadyTime(nanoseconds: -now.steady.nanoseconds) : now.steady
+        let order: SteadyTime =
+            isForRateLimited ? SteadyTime(nanoseconds: -now.steady.nanoseconds) : now.steady
         let headStart = item.precedence(replacing: old, keepsNews: isForRateLimited, limits)
         item.rank = QueueItem.Rank(time: order + (.zero - headStart), number: nextNumber)
         if let old {

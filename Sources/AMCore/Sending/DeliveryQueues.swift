@@ -42,7 +42,8 @@ struct DeliveryQueues: Sendable {
         (all, byIntegration, throttled) = ([], [:], ThrottledIntegrations())
         for receiver in tables.settings.receivers {
             for integration in receiver.integrations {
-                let pause: GoDuration = integration.pause > .zero ? integration.pause : integration.rateLimitPause
+                let pause: GoDuration =
+                    integration.pause > .zero ? integration.pause : integration.rateLimitPause
                 guard pause > .zero else { continue }
                 let destination = DeliveryQueue.Destination(integration, of: receiver)
                 let index = indexByDestination[destination] ?? all.count
@@ -66,7 +67,9 @@ struct DeliveryQueues: Sendable {
         var unqueued: [QueueItem.ID] = []
         for queue in old {
             for item in queue.items.all {
-                if let index = index(of: item.id.integration), all[index].isForRateLimited == queue.isForRateLimited {
+                if let index = index(of: item.id.integration),
+                    all[index].isForRateLimited == queue.isForRateLimited
+                {
                     all[index].adopt(item)
                 } else {
                     unqueued.append(item.id)

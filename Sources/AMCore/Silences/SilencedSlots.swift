@@ -51,7 +51,9 @@ enum SilencedSlots {
         _ text: RequiredText, among labels: ContiguousArray<LabelID>, _ entries: Chunked<Int, LabelEntry>
     ) -> ContiguousArray<LabelID> {
         var found: ContiguousArray<LabelID> = []
-        for label in labels where text.isFound(in: entries[Int(label)].packed.unretained) { found.append(label) }
+        for label in labels where text.isFound(in: entries[Int(label)].packed.unretained) {
+            found.append(label)
+        }
         return found
     }
 

@@ -4,84 +4,110 @@ internal import AMText
 
 /// Sends the HTTP requests of one attempt with the integration's client settings, within the remaining time.
 /// Converts transport errors to `DeliveryFailure`.
-struct AttemptHTTPClient {
-    private let http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
-    private let millisecondsLeft: @Sendable () -> Int
-    @Indirect private var client: HTTPClientOptions
+///
+/// It is a class, and its async functions do not call each other, so that a waiting attempt has few and small
+/// async frames.
+final class AttemptHTTPClient: Sendable {
+    private let notification: Notification
+    private let context: IntegrationContext
+    private let client: HTTPClientOptions
     /// The timeout of each request. If zero, only the attempt's deadline applies.
-    private var limit = GoDuration.zero
+    private let limit: GoDuration
     /// The name of the integration, for the timeout's error message.
-    private var integration = ""
-    private var userAgent: String
+    private let integration: String
+    private let userAgent: String
 
-    init(_ notification: Notification, over context: IntegrationContext, by client: HTTPClientOptions) {
-        (http, userAgent) = (context.http, context.userAgent)
-        millisecondsLeft = { [left = context.millisecondsLeft] in left(notification) }
-        self.client = client
+    /// - Parameter userAgent: Nil for that of the context.
+    @inline(never)
+    init(
+        _ notification: Notification, over context: IntegrationContext, by client: HTTPClientOptions,
+        limit: GoDuration = .zero, of integration: String = "", userAgent: String? = nil
+    ) {
+        (self.notification, self.context, self.client) = (notification, context, client)
+        (self.limit, self.integration, self.userAgent) = (limit, integration, userAgent ?? context.userAgent)
     }
 
     /// Go's default user agent, for the integrations in which Alertmanager sets no user agent.
     static let libraryAgent = "Go-http-client/1.1"
 
     /// Returns a copy with a timeout for each request.
+    @inline(never)
     func limited(to limit: GoDuration, of integration: String) -> AttemptHTTPClient {
-        var copy = self
-        copy.limit = limit
-        copy.integration = integration
-        return copy
+        AttemptHTTPClient(
+            notification, over: context, by: client, limit: limit, of: integration, userAgent: userAgent)
     }
 
     /// A copy with another user agent.
+    @inline(never)
     func withUserAgent(_ agent: String) -> AttemptHTTPClient {
-        var copy = self
-        copy.userAgent = agent
-        return copy
+        AttemptHTTPClient(
+            notification, over: context, by: client, limit: limit, of: integration, userAgent: agent)
     }
 
     /// Posts JSON to a URL that is a secret.
     /// - Throws: The transport error, without the URL. It is retryable unless the attempt was cancelled.
+    @inline(never)
     func post(
         _ body: [UInt8], to url: String, _ extra: [HTTPFields.Field] = []
     ) async throws(DeliveryFailure) -> IncomingResponse {
-        try await response(to: "POST", url, body, extra)
+        let message = timeoutText
+        let outcome = await context.http(request("POST", url, body, extra, as: "application/json"))
+        return try Self.response(in: outcome, timeoutText: message)
     }
 
     /// Like `post`, but with any method and content type.
+    @inline(never)
     func response(
         to method: String, _ url: String, _ body: [UInt8], _ extra: [HTTPFields.Field] = [],
         as type: String? = "application/json"
     ) async throws(DeliveryFailure) -> IncomingResponse {
         let message = timeoutText
-        switch await send(method, url, body, extra, as: type) {
-        case .success(let response): return response
-        case .failure(let failure): throw failure.delivery(ownLimit: message)
-        }
+        let outcome = await context.http(request(method, url, body, extra, as: type))
+        return try Self.response(in: outcome, timeoutText: message)
     }
 
     /// The error message for a request that exceeds the integration's timeout, or nil if there is no such
     /// timeout or the attempt's deadline comes first. Read it before the request is sent.
+    @inline(never)
     var timeoutText: String? {
         let own = Int(min(limit.nanoseconds / 1_000_000, Int64(Int32.max)))
-        guard own > 0 && own < millisecondsLeft() else { return nil }
+        guard own > 0 && own < context.millisecondsLeft(notification) else { return nil }
         return "configured \(integration) timeout reached (\(limit))"
     }
 
     /// Sends a JSON request, or one without a body, and waits for the response.
     /// - Parameter type: The content type, or nil to omit the header.
+    @inline(never)
     func send(
         _ method: String, _ url: String, _ body: [UInt8] = [], _ extra: [HTTPFields.Field] = [],
         as type: String? = "application/json"
     ) async -> Result<IncomingResponse, TransportFailure> {
+        await context.http(request(method, url, body, extra, as: type))
+    }
+
+    @inline(never)
+    private func request(
+        _ method: String, _ url: String, _ body: [UInt8], _ extra: [HTTPFields.Field], as type: String?
+    ) -> OutgoingRequest {
         var fields = [HTTPFields.Field("User-Agent", userAgent)]
         if let type { fields.append(HTTPFields.Field("Content-Type", type)) }
-        return await http(
-            OutgoingRequest(
-                method: method, url: url, headers: HTTPFields(fields + extra), body: body, options: client,
-                timeoutMilliseconds: milliseconds, keptBodyLimit: 1 << 20))
+        return OutgoingRequest(
+            method: method, url: url, headers: HTTPFields(fields + extra), body: body, options: client,
+            timeoutMilliseconds: milliseconds, keptBodyLimit: 1 << 20)
+    }
+
+    @inline(never)
+    private static func response(
+        in outcome: Result<IncomingResponse, TransportFailure>, timeoutText: String?
+    ) throws(DeliveryFailure) -> IncomingResponse {
+        switch outcome {
+        case .success(let response): return response
+        case .failure(let failure): throw failure.delivery(ownLimit: timeoutText)
+        }
     }
 
     private var milliseconds: Int {
-        let left = millisecondsLeft()
+        let left = context.millisecondsLeft(notification)
         let own = Int(min(limit.nanoseconds / 1_000_000, Int64(Int32.max)))
         return own > 0 ? min(own, left) : left
     }

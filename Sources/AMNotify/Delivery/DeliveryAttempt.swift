@@ -1,4 +1,4 @@
-internal import AMBytes
+package import AMBytes
 package import AMConfig
 package import AMModel
 package import AMText
@@ -21,7 +21,7 @@ package enum DeliveryAttempt {
         /// Whether some recipients have the notification although the attempt failed.
         package var hasReachedSome = false
         /// How to query the notification's delivery status, or nil if the service does not report one.
-        package var statusRequest: StatusRequest?
+        @Indirect package var statusRequest: StatusRequest? = nil
 
         package init(result: DeliveryOutcome.Result, retryAfter: GoDuration) {
             self.result = result
@@ -42,55 +42,11 @@ package enum DeliveryAttempt {
         _ notification: Notification, by integration: any Integration, over context: IntegrationContext,
         hiding secrets: LazyValue<SecretRedactor> = LazyValue { SecretRedactor(hiding: []) }
     ) async -> Ending {
-        let timeout = AttemptTimeout(of: notification, over: context)
-        var observed = context
-        timeout?.limit(&observed)
-        let last = LastResponse()
-        let collector = SecretCollector(secrets, over: observed)
-        collector.observe(&observed)
-        if !notification.ackURL.isEmpty { observed.recordSecret(notification.ackURL) }
-        if let token = notification.buttonToken, token != ButtonPress.testToken {
-            observed.recordSecret(token)
-        }
-        let (http, now, kind) = (context.http, context.machine.now, notification.integration.kind)
-        let owner = notification.connectionOwner
-        observed.http = { request in
-            if let late = await collector.note(request) {
-                return .failure(TransportFailure(.setup, late.text))
-            }
-            var request = request
-            request.dialer = kind
-            request.owner = owner
-            let outcome = await http(request)
-            last.note(outcome, at: now())
-            return outcome
-        }
+        let attempt = ObservedAttempt(notification, by: integration, over: context, hiding: secrets)
         do throws(DeliveryFailure) {
-            let receipt = try await integration.deliver(notification, over: observed)
-            if let lost = last.droppedBodyFailure(of: integration) { throw lost }
-            var ending = Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
-            ending.unreached = receipt.unreached.map {
-                Truncate.bytes(collector.hide($0), maxUnreachedBytes).text
-            }
-            ending.statusRequest = receipt.statusRequest
-            ending.statusRequest?.hide = { collector.hide($0) }
-            ending.statusRequest?.request.dialer = kind
-            // The HTTP client divides its connections among owners. Give status requests their own owner, so
-            // that they do not delay this integration's notifications if they hang.
-            ending.statusRequest?.request.owner = "status of " + IntegrationID(notification).name
-            return ending
+            return attempt.ending(with: try await integration.deliver(notification, over: attempt.context))
         } catch {
-            let (failure, response) = (
-                last.droppedBodyFailure(of: integration) ?? timeout?.explaining(error) ?? error, last.response
-            )
-            let text = collector.hide(failure.text)
-            let result = DeliveryOutcome.Result.failed(
-                text: failure.maxTextLength.map { Truncate.runes(text, $0).text } ?? text,
-                retry: failure.mayRetry || response.status == 429, reason: failure.reason)
-            let wait = response.retryAfter > .zero ? response.retryAfter : failure.retryAfter
-            var ending = Ending(result: result, retryAfter: wait)
-            ending.hasReachedSome = failure.hasReachedSome
-            return ending
+            return attempt.ending(after: error)
         }
     }
 
@@ -120,6 +76,89 @@ package enum DeliveryAttempt {
     }
 }
 
+/// Watches the requests of an attempt, and turns its result into an `Ending`.
+///
+/// Its functions are synchronous and not inlined. In `make`, their local values would be part of an async
+/// frame, which stays allocated while the attempt waits for its response.
+private final class ObservedAttempt: Sendable {
+    /// The context for the integration.
+    let context: IntegrationContext
+    private let notification: Notification
+    private let integration: any Integration
+    private let timeout: AttemptTimeout?
+    private let collector: SecretCollector
+    private let last: LastResponse
+
+    @inline(never)
+    init(
+        _ notification: Notification, by integration: any Integration, over context: IntegrationContext,
+        hiding secrets: LazyValue<SecretRedactor>
+    ) {
+        let timeout = AttemptTimeout(of: notification, over: context)
+        var observed = context
+        timeout?.limit(&observed)
+        let last = LastResponse()
+        let collector = SecretCollector(secrets, over: observed)
+        collector.observe(&observed)
+        if !notification.ackURL.isEmpty { observed.recordSecret(notification.ackURL) }
+        if let token = notification.buttonToken, token != ButtonPress.testToken {
+            observed.recordSecret(token)
+        }
+        let (http, now, kind) = (context.http, context.machine.now, notification.integration.kind)
+        let owner = notification.connectionOwner
+        observed.http = { request in
+            if let late = await collector.note(request) {
+                return .failure(TransportFailure(.setup, late.text))
+            }
+            let outcome = await http(Self.labelled(request, dialer: kind, owner: owner))
+            last.note(outcome, at: now())
+            return outcome
+        }
+        (self.context, self.notification, self.integration) = (observed, notification, integration)
+        (self.timeout, self.collector, self.last) = (timeout, collector, last)
+    }
+
+    @inline(never)
+    private static func labelled(_ request: OutgoingRequest, dialer: String, owner: String) -> OutgoingRequest
+    {
+        var request = request
+        (request.dialer, request.owner) = (dialer, owner)
+        return request
+    }
+
+    @inline(never)
+    func ending(with receipt: Receipt) -> DeliveryAttempt.Ending {
+        if let lost = last.droppedBodyFailure(of: integration) { return ending(after: lost) }
+        var ending = DeliveryAttempt.Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
+        ending.unreached = receipt.unreached.map {
+            Truncate.bytes(collector.hide($0), DeliveryAttempt.maxUnreachedBytes).text
+        }
+        guard var status = receipt.statusRequest else { return ending }
+        status.hide = { [collector] in collector.hide($0) }
+        status.request.dialer = notification.integration.kind
+        // The HTTP client divides its connections among owners. Give status requests their own owner, so
+        // that they do not delay this integration's notifications if they hang.
+        status.request.owner = "status of " + IntegrationID(notification).name
+        ending.statusRequest = status
+        return ending
+    }
+
+    @inline(never)
+    func ending(after error: DeliveryFailure) -> DeliveryAttempt.Ending {
+        let (failure, response) = (
+            last.droppedBodyFailure(of: integration) ?? timeout?.explaining(error) ?? error, last.response
+        )
+        let text = collector.hide(failure.text)
+        let result = DeliveryOutcome.Result.failed(
+            text: failure.maxTextLength.map { Truncate.runes(text, $0).text } ?? text,
+            retry: failure.mayRetry || response.status == 429, reason: failure.reason)
+        let wait = response.retryAfter > .zero ? response.retryAfter : failure.retryAfter
+        var ending = DeliveryAttempt.Ending(result: result, retryAfter: wait)
+        ending.hasReachedSome = failure.hasReachedSome
+        return ending
+    }
+}
+
 /// Records the status and retry delay of an attempt's last HTTP response, and whether a redirect lost the
 /// message.
 private final class LastResponse: Sendable {
@@ -137,6 +176,7 @@ private final class LastResponse: Sendable {
 
     var response: (status: Int, retryAfter: GoDuration) { kept.withLock { $0 } }
 
+    @inline(never)
     func note(_ outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp) {
         let latest =
             switch outcome {

@@ -3,31 +3,90 @@ package import AMModel
 package import AMText
 
 /// An integration's access to the outside: HTTP, email, files, the log and the clock. These are closures, so
-/// that tests and dry runs can replace them.
+/// that tests and dry runs can replace them. Like `Notification`, it is a single reference, to keep async frames
+/// small.
 package struct IntegrationContext: Sendable {
+    private struct Fields: Sendable {
+        var http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
+        var readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
+        var externalURL: String
+        var ackBaseURL: String
+        var userAgent: String
+        var millisecondsLeft: @Sendable (Notification) -> Int
+        var log: @Sendable (LogLine) -> Void
+        @Indirect var localZone: Zone = .utc
+        var reportTemplateFailure: @Sendable (Notification, TemplateFailure) -> Void = { _, _ in }
+        var reportRejectedRecipient: @Sendable (Notification, String, String) -> Void = { _, _, _ in }
+        var recordSecret: @Sendable (String) -> Void = { _ in }
+        @Indirect var machine: Machine
+        @Indirect var mail: MailConnector = .closed
+    }
+
+    @Indirect private var fields: Fields
+
     /// Sends a request and waits for the response.
-    package var http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
+    package var http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure> {
+        get { fields.http }
+        set { fields.http = newValue }
+    }
     /// Reads a file. A read that hangs times out. Errors have Go's error messages.
-    package var readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
+    package var readFile: @Sendable (String) async -> Result<[UInt8], TextFailure> {
+        get { fields.readFile }
+        set { fields.readFile = newValue }
+    }
     /// The server's URL for users, `--web.external-url`.
-    package var externalURL: String
+    package var externalURL: String {
+        get { fields.externalURL }
+        set { fields.externalURL = newValue }
+    }
     /// The base URL of the links that acknowledge alerts: `--web.ack-url`, or else `externalURL`.
-    package var ackBaseURL: String
+    package var ackBaseURL: String {
+        get { fields.ackBaseURL }
+        set { fields.ackBaseURL = newValue }
+    }
     /// `Alertmanager/VERSION`.
-    package var userAgent: String
+    package var userAgent: String {
+        get { fields.userAgent }
+        set { fields.userAgent = newValue }
+    }
     /// The time that is left for this attempt, in milliseconds.
-    package var millisecondsLeft: @Sendable (Notification) -> Int
-    package var log: @Sendable (LogLine) -> Void
+    package var millisecondsLeft: @Sendable (Notification) -> Int {
+        get { fields.millisecondsLeft }
+        set { fields.millisecondsLeft = newValue }
+    }
+    package var log: @Sendable (LogLine) -> Void {
+        get { fields.log }
+        set { fields.log = newValue }
+    }
     /// The server's time zone, for templates.
-    @Indirect package var localZone = Zone.utc
+    package var localZone: Zone {
+        get { fields.localZone }
+        set { fields.localZone = newValue }
+    }
     /// Reports that the template of a field failed. The message is still sent, with a fallback or without the
     /// field.
-    package var reportTemplateFailure: @Sendable (Notification, TemplateFailure) -> Void = { _, _ in }
+    package var reportTemplateFailure: @Sendable (Notification, TemplateFailure) -> Void {
+        get { fields.reportTemplateFailure }
+        set { fields.reportTemplateFailure = newValue }
+    }
     /// Reports a recipient that the SMTP server rejected, and the server's reply, when others got the email.
-    package var reportRejectedRecipient: @Sendable (Notification, String, String) -> Void = { _, _, _ in }
+    package var reportRejectedRecipient: @Sendable (Notification, String, String) -> Void {
+        get { fields.reportRejectedRecipient }
+        set { fields.reportRejectedRecipient = newValue }
+    }
     /// Registers a secret that was obtained during the attempt, so that logs and dry runs redact it.
-    package var recordSecret: @Sendable (String) -> Void = { _ in }
-    @Indirect package var machine: Machine
+    package var recordSecret: @Sendable (String) -> Void {
+        get { fields.recordSecret }
+        set { fields.recordSecret = newValue }
+    }
+    package var machine: Machine {
+        get { fields.machine }
+        set { fields.machine = newValue }
+    }
+    package var mail: MailConnector {
+        get { fields.mail }
+        set { fields.mail = newValue }
+    }
 
     /// What a few integrations need from the machine that the server runs on.
     package struct Machine: Sendable {
@@ -57,23 +116,18 @@ package struct IntegrationContext: Sendable {
             now: { .zero }, variable: { _ in nil }, randomSource: { 0 }, pause: { _ in })
     }
 
-    @Indirect package var mail = MailConnector.closed
     package init(
         http: @escaping @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>,
         readFile: @escaping @Sendable (String) async -> Result<[UInt8], TextFailure>,
         externalURL: String, userAgent: String, millisecondsLeft: @escaping @Sendable (Notification) -> Int,
         log: @escaping @Sendable (LogLine) -> Void = { _ in }, machine: Machine = .still
     ) {
-        self.http = http
         // Some editors and shells save files with a byte-order mark, or as UTF-16. Convert them to plain
         // UTF-8, so that a secret in such a file still works.
-        self.readFile = { await readFile($0).map(FileText.unmarked) }
-        self.externalURL = externalURL
-        ackBaseURL = externalURL
-        self.userAgent = userAgent
-        self.millisecondsLeft = millisecondsLeft
-        self.log = log
-        self.machine = machine
+        fields = Fields(
+            http: http, readFile: { await readFile($0).map(FileText.unmarked) }, externalURL: externalURL,
+            ackBaseURL: externalURL, userAgent: userAgent, millisecondsLeft: millisecondsLeft, log: log,
+            machine: machine)
     }
 }
 

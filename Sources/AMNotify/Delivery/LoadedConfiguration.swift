@@ -101,6 +101,17 @@ extension LoadedConfiguration {
         guard let integration = integrations[IntegrationID(notification)] else {
             return .notConfigured(notification)
         }
+        return await DeliveryAttempt.make(
+            completed(notification, in: context, note: note), by: integration, over: context, hiding: redactor
+        )
+    }
+
+    /// Returns the notification with its link and its rendered route labels.
+    @inline(never)
+    private func completed(
+        _ notification: Notification, in context: IntegrationContext,
+        note: (@Sendable (_ label: String, _ failure: String) -> Void)?
+    ) -> Notification {
         var notification = notification
         if let keys = settings.ackKeys, let link = AckLink(notification, sentAt: context.machine.now()) {
             notification.ackToken = keys.token(for: link)
@@ -121,8 +132,7 @@ extension LoadedConfiguration {
                     LogLine(.error, "failed to render route label", component: "dispatcher", fields))
             }
         }
-        return await DeliveryAttempt.make(
-            notification, by: integration, over: context, hiding: redactor)
+        return notification
     }
 
     /// Whether the certificate of any SMTP server is verified against the system's CAs.
@@ -151,6 +161,7 @@ extension LoadedConfiguration {
 
 extension DeliveryAttempt.Ending {
     /// The result for a notification whose integration has been removed from the configuration.
+    @inline(never)
     package static func notConfigured(_ notification: Notification) -> DeliveryAttempt.Ending {
         let integration = notification.integration
         let name = "\(notification.receiver)/\(integration.kind)[\(integration.index)]"

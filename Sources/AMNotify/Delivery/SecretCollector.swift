@@ -51,6 +51,7 @@ final class SecretCollector: Sendable {
     /// Records the secrets in a request and in the files that the HTTP client reads for it.
     /// - Returns: The error if a file read times out, otherwise nil. The client reports other read errors
     ///   itself.
+    @inline(never)
     func note(_ request: OutgoingRequest) async -> TextFailure? {
         content.withLock { $0.requests.append(request) }
         for path in request.options.carriedSecrets.files {

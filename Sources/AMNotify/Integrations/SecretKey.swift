@@ -32,6 +32,7 @@ struct SecretKey: Sendable {
 
     /// Returns the current value without surrounding whitespace, or an empty string if neither key is set.
     /// - Throws: An error if the file is empty or cannot be read. Only a timeout is retryable.
+    @inline(never)
     func current(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
         let text = try await SecretAddress(secret, file: file).current(context, key: key + "_file")
         if text.isEmpty, !file.isEmpty {

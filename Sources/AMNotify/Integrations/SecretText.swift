@@ -19,6 +19,7 @@ enum SecretText: Sendable {
     /// The current template.
     /// - Parameter errorPrefix: The beginning of the error message if the file cannot be read.
     /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
+    @inline(never)
     func template(_ context: IntegrationContext, errorPrefix: String) async throws(DeliveryFailure)
         -> MessageTemplate
     {
@@ -35,6 +36,7 @@ extension IntegrationContext {
     /// Reads a secret from a file.
     /// - Parameter errorPrefix: The beginning of the error message.
     /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
+    @inline(never)
     func secret(of path: String, errorPrefix: String) async throws(DeliveryFailure) -> String {
         switch await readFile(path) {
         case .success(let bytes): return SecretFileText.secret(in: bytes)

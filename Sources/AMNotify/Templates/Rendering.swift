@@ -15,6 +15,7 @@ package struct Rendering: Sendable {
     /// - Parameters:
     ///   - notification: The notification, whose route labels must already be rendered.
     ///   - markup: The markup that the service reads. The built-in templates escape for it.
+    @inline(never)
     package init(_ notification: Notification, over context: IntegrationContext, markup: TextMarkup = .none) {
         self.notification = notification
         self.context = context

@@ -21,11 +21,7 @@ extension IntegrationContext {
                 guard let client else {
                     return .failure(TransportFailure(.setup, "nothing can be sent from here"))
                 }
-                do throws(TransportFailure) {
-                    return .success(try await client.send(request))
-                } catch {
-                    return .failure(error)
-                }
+                return await client.outcome(of: request)
             },
             readFile: { path in
                 await files.read(path).mapError { TextFailure($0.text, isTimeout: $0.isLate) }

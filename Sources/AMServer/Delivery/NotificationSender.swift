@@ -78,27 +78,52 @@ final class NotificationSender: Sendable {
     /// The number of notifications that are being sent.
     var count: Int { state.withLock { $0.tasks.count } }
 
+    /// Its frame stays allocated while the attempt waits, so other functions do all that they can.
     private func send(_ notification: Notification) async {
         let begun = SystemClock.now().steady
-        var outcome = notification.outcome(ifTooLateAt: begun)
-        if outcome == nil {
-            let configuration = configurations.configuration(of: notification.generation)
-            let trace = spans.flatMap { DeliveryTrace(notification, $0) }
-            let ending: DeliveryAttempt.Ending =
-                switch (configuration, trace) {
-                case (let configuration?, nil): await attempt(configuration, notification, context)
-                case (let configuration?, let trace?):
-                    await attempt(configuration, notification, trace.traced(context))
-                case (nil, _): .notConfigured(notification)
-                }
-            trace?.finish(ending.result)
-            if let statusRequest = ending.statusRequest { follow(statusRequest, notification) }
-            outcome = DeliveryOutcome(
-                id: notification.id, result: ending.result,
-                seconds: (SystemClock.now().steady - begun).inSeconds, retryAfter: ending.retryAfter)
-            outcome?.unreached = ending.unreached
-            outcome?.hasReachedSome = ending.hasReachedSome
+        if let late = notification.outcome(ifTooLateAt: begun) { return finish(notification, with: late) }
+        let result: DeliveryAttempt.Ending =
+            if let spans, notification.trace != nil {
+                await tracedEnding(of: notification, to: spans)
+            } else {
+                await ending(of: notification, in: context)
+            }
+        finish(notification, begun: begun, result)
+    }
+
+    private func ending(of notification: Notification, in context: IntegrationContext) async
+        -> DeliveryAttempt.Ending
+    {
+        guard let configuration = configurations.configuration(of: notification.generation) else {
+            return .notConfigured(notification)
         }
+        return await attempt(configuration, notification, context)
+    }
+
+    @inline(never)
+    private func tracedEnding(of notification: Notification, to spans: SpanExporter) async
+        -> DeliveryAttempt.Ending
+    {
+        let trace: DeliveryTrace? = DeliveryTrace(notification, spans)
+        let result: DeliveryAttempt.Ending = await ending(
+            of: notification, in: trace?.traced(context) ?? context)
+        trace?.finish(result.result)
+        return result
+    }
+
+    @inline(never)
+    private func finish(_ notification: Notification, begun: SteadyTime, _ ending: DeliveryAttempt.Ending) {
+        if let statusRequest = ending.statusRequest { follow(statusRequest, notification) }
+        var outcome = DeliveryOutcome(
+            id: notification.id, result: ending.result,
+            seconds: (SystemClock.now().steady - begun).inSeconds, retryAfter: ending.retryAfter)
+        outcome.unreached = ending.unreached
+        outcome.hasReachedSome = ending.hasReachedSome
+        finish(notification, with: outcome)
+    }
+
+    @inline(never)
+    private func finish(_ notification: Notification, with outcome: DeliveryOutcome) {
         let integration = IntegrationID(notification)
         let isExpected = state.withLock { state in
             if let queue = state.queues.removeValue(forKey: integration), queue.attempts > 1 {
@@ -106,6 +131,6 @@ final class NotificationSender: Sendable {
             }
             return state.tasks.removeValue(forKey: notification.id) != nil
         }
-        if let outcome, isExpected { report(outcome) }
+        if isExpected { report(outcome) }
     }
 }

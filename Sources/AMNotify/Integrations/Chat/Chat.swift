@@ -30,6 +30,7 @@ struct ChatMessage {
     private let chat: Chat
     private let sender: AttemptHTTPClient
 
+    @inline(never)
     init(_ chat: Chat, _ notification: Notification, over context: IntegrationContext, markup: TextMarkup) {
         self.chat = chat
         rendering = Rendering(notification, over: context, markup: markup)
@@ -40,6 +41,7 @@ struct ChatMessage {
 
     /// Renders the `mentions` setting. Nobody is mentioned unless the notification `asksForAttention`.
     /// - Parameter isUsable: Whether the service can mention this ID, which may be `all`.
+    @inline(never)
     func mentions(where isUsable: (String) -> Bool = { _ in true }) -> Mentions {
         guard rendering.notification.asksForAttention else { return Mentions() }
         let mentions = Mentions(rendering.plain.optional(chat.mentions, "mentions"), where: isUsable)
@@ -64,6 +66,7 @@ struct ChatMessage {
     /// Returns `heading`, the rendered message and `mentions` as paragraphs. If the result is too long, the
     /// message is shortened. The heading and the mentions are always kept.
     /// - Parameter fits: Whether the service accepts a message with this text.
+    @inline(never)
     func text(after heading: String = "", before mentions: String = "", fits: (String) -> Bool) -> String {
         func framed(_ text: String) -> String {
             [heading, text.trimmingWhiteSpace(), mentions].filter { !$0.isEmpty }.joined(separator: "\n\n")

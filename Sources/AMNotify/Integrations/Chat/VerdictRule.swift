@@ -33,6 +33,7 @@ struct VerdictRule: Sendable {
     /// Checks that the service accepted the message.
     /// - Throws: The service's error. Rate limits, `busy` codes, 5xx, and a 2xx without `successMarker` are
     ///   retryable.
+    @inline(never)
     func check(_ response: IncomingResponse) throws(DeliveryFailure) {
         let json = response.boundedJSON
         // Google nests its errors in an `error` object.

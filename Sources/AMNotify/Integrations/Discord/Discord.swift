@@ -47,6 +47,7 @@ package struct Discord: Integration {
 
     /// The URL with `wait=true`, unless it has that parameter already.
     /// Source: Discord, "Execute Webhook".
+    @inline(never)
     private static func waiting(_ url: String) -> String {
         let parts = url.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         guard parts.count == 2, !parts[1].isEmpty else { return "\(parts[0])?wait=true" }
@@ -55,6 +56,7 @@ package struct Discord: Integration {
     }
 
     /// Source: notify/discord/discord.go.
+    @inline(never)
     private func body(_ rendering: Rendering) -> [UInt8] {
         let title = rendering.cut(rendering.title(title, "title"), toRunes: 256, warning: "Truncated title")
         let rendered = rendering.message(message, "message")

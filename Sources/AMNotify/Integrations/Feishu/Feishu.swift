@@ -50,6 +50,7 @@ struct Feishu: Integration {
     }
 
     /// Returns the request's JSON without the card: the message type and, if a secret is set, the signature.
+    @inline(never)
     private func envelope(_ context: IntegrationContext) async throws(DeliveryFailure) -> JSONObject {
         var envelope = JSONObject()
         envelope.text("msg_type", "interactive")
@@ -65,6 +66,7 @@ struct Feishu: Integration {
         return envelope
     }
 
+    @inline(never)
     private static func body(_ envelope: JSONObject, _ message: ChatMessage, text: String) -> [UInt8] {
         var header = JSONObject()
         header.map("title", [("content", message.title), ("tag", "plain_text")])

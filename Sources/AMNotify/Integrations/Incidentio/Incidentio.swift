@@ -70,6 +70,7 @@ package struct Incidentio: Integration {
 
     /// The whole notification, or as much of it as incident.io accepts: its first alert, with shorter
     /// annotations if necessary.
+    @inline(never)
     private func body(_ notification: Notification, _ context: IntegrationContext) -> [UInt8] {
         let metadata = renderedMetadata(notification, context)
         func message(_ notification: Notification) -> MessageJSON {
@@ -106,6 +107,7 @@ package struct Incidentio: Integration {
     }
 
     /// Returns the error details in a response body, or an empty string if they cannot be parsed.
+    @inline(never)
     private static func details(_ body: [UInt8]) -> String {
         guard let json = try? JSONValue(parsing: body), json.object != nil else { return "" }
         var parts: [String] = []

@@ -58,6 +58,7 @@ struct Matrix: Integration {
         id == Mentions.everybody || id.hasPrefix("@") && id.contains(":")
     }
 
+    @inline(never)
     private static func body(_ text: String, html: String = "", _ mentions: Mentions) -> [UInt8] {
         var body = JSONObject()
         // Use `m.text` and not `m.notice`, the usual type for bots, because clients do not alert the user for

@@ -65,6 +65,7 @@ package struct Mattermost: Integration {
         return Receipt()
     }
 
+    @inline(never)
     private func body(_ rendering: Rendering, _ channel: String) -> [UInt8] {
         var result = body(rendering, channel) { text, _ in text }
         guard result.count > Self.maxBodySize else { return result }

@@ -111,6 +111,7 @@ package struct OpsGenie: Integration {
         return url.description
     }
 
+    @inline(never)
     private func closing(_ rendering: Rendering) -> Step {
         var body = JSONObject()
         body.text("source", sourceText(rendering))
@@ -123,6 +124,7 @@ package struct OpsGenie: Integration {
         Truncate.utf16(rendering.optional(source, "source"), MaxLength.source).text
     }
 
+    @inline(never)
     private func creation(_ rendering: Rendering) throws(DeliveryFailure) -> [Step] {
         let notification = rendering.notification
         let message = rendering.cut(

@@ -18,6 +18,7 @@ extension PagerDuty {
     }
 
     /// Returns the request body for the Events API v1.
+    @inline(never)
     func version1Body(
         _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [UInt8] {
@@ -42,6 +43,7 @@ extension PagerDuty {
     }
 
     /// Returns the request body for the Events API v2.
+    @inline(never)
     func version2Body(
         _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [UInt8] {

@@ -100,6 +100,7 @@ package struct PagerDuty: Integration {
         return Receipt()
     }
 
+    @inline(never)
     private func renderedDetails(_ rendering: Rendering) -> JSONValue {
         .object(
             details.compactMap { name, value in
@@ -108,6 +109,7 @@ package struct PagerDuty: Integration {
     }
 
     /// Checks the response status. Version 1 reports a rate limit with 403.
+    @inline(never)
     private func check(_ response: IncomingResponse) throws(DeliveryFailure) {
         do throws(DeliveryFailure) {
             try StatusRule.check(

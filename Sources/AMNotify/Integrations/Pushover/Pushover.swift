@@ -67,6 +67,7 @@ package struct Pushover: Integration {
     /// Returns the notification log values that store the receipt, the ID with which Pushover is later asked
     /// whether the message was acknowledged. Returns nil if the response has no receipt. The message counts
     /// as delivered either way.
+    @inline(never)
     private static func values(
         keeping response: IncomingResponse, of notification: Notification, _ context: IntegrationContext
     ) -> [LogEntry.ReceiverPair]? {
@@ -80,6 +81,7 @@ package struct Pushover: Integration {
     }
 
     /// Applies `StatusRule`. Pushover also responds with 200 if the user has no device that gets the message.
+    @inline(never)
     private static func check(_ response: IncomingResponse) throws(DeliveryFailure) {
         try StatusRule.check(response)
         guard let info = (try? JSONValue(parsing: response.body))?["info"]?.string,
@@ -88,6 +90,7 @@ package struct Pushover: Integration {
         throw DeliveryFailure("error response from Pushover: \(info)", mayRetry: false, reason: .clientError)
     }
 
+    @inline(never)
     private func parameters(
         _ rendering: Rendering, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [(String, String)] {

@@ -104,6 +104,7 @@ package struct Rocketchat: Integration {
         return Receipt()
     }
 
+    @inline(never)
     private func body(_ rendering: Rendering, _ channel: String, maxText: Int) -> [UInt8] {
         func message(_ key: String, above attachment: JSONObject? = nil) -> String {
             guard let template = templates[key] else { return "" }
@@ -180,6 +181,7 @@ package struct Rocketchat: Integration {
     }
 
     /// Checks that a response reports a success.
+    @inline(never)
     private static func checkSuccess(_ body: [UInt8]) throws(DeliveryFailure) {
         let json: JSONValue
         do throws(JSONError) {

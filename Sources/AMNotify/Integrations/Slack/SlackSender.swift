@@ -30,6 +30,7 @@ struct SlackSender {
 
     /// Slack has many errors for bad blocks, so any rejection leads here. If the ordinary message gets the
     /// same one, such as `message_not_found`, the blocks are not to blame.
+    @inline(never)
     private func fallBack(
         from message: SlackMessage, _ placement: SlackMessage.Placement, after rejection: DeliveryFailure
     ) async throws(DeliveryFailure) -> SlackResponse.Message? {
@@ -62,6 +63,7 @@ struct SlackSender {
         return try await client.post(message.body(at: placement), to: target)
     }
 
+    @inline(never)
     private func read(
         _ response: IncomingResponse, to message: SlackMessage, _ placement: SlackMessage.Placement
     ) throws(DeliveryFailure) -> SlackResponse.Message? {

@@ -135,6 +135,7 @@ package struct Telegram: ButtonIntegration {
     }
 
     /// Shortens a message that is too long. Telegram judges the markup, because it accepts more than we could check.
+    @inline(never)
     private func fitted(_ whole: TelegramText, _ rendering: Rendering) -> TelegramText {
         func marked(_ text: String) -> TelegramText { TelegramText(text: text, parseMode: parseMode) }
         if whole.fits { return whole }
@@ -146,6 +147,7 @@ package struct Telegram: ButtonIntegration {
 
     /// The message as plain text, shortened if necessary. The links of HTML are lost with their tags, so the
     /// one that acknowledges is written out.
+    @inline(never)
     private static func withoutMarkup(_ whole: TelegramText, _ rendering: Rendering) -> TelegramText {
         var plain: TelegramText = whole.plain
         if rendering.notification.isAckLinkLost(from: whole.text, in: plain.text) {
@@ -159,6 +161,7 @@ package struct Telegram: ButtonIntegration {
         return plain
     }
 
+    @inline(never)
     private func body(_ message: Draft, for notification: Notification) -> [UInt8] {
         var body = JSONObject()
         body.text("chat_id", String(message.chat))
@@ -180,6 +183,7 @@ package struct Telegram: ButtonIntegration {
         return body.body()
     }
 
+    @inline(never)
     private func chatID(_ context: IntegrationContext) async throws(DeliveryFailure) -> Int64 {
         switch chat {
         case .number(let number): return number

@@ -86,6 +86,7 @@ struct Twilio: Integration {
         return overview.shortText + " First: " + render(message, rendering)
     }
 
+    @inline(never)
     private func content(_ rendering: Rendering) -> [(String, String)] {
         let whole = text(rendering)
         let fitted: TwilioText

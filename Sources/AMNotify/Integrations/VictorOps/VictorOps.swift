@@ -51,6 +51,7 @@ package struct VictorOps: Integration {
         return Receipt()
     }
 
+    @inline(never)
     private func body(_ rendering: Rendering) -> [UInt8] {
         let notification = rendering.notification
         var type = rendering.optional(messageType, "message_type")

@@ -76,6 +76,7 @@ package final class WeChat: Integration {
 
     /// Describes the recipients that an accepted message did not reach, or returns nil if it reached all of
     /// them.
+    @inline(never)
     private static func unreached(_ body: JSONValue) -> String? {
         let lists: [String] = unreachedLists.compactMap { key, meaning in
             guard let names = body[key]?.string, !names.isEmpty else { return nil }
@@ -85,6 +86,7 @@ package final class WeChat: Integration {
     }
 
     /// The token. A new one is fetched if there is no valid one.
+    @inline(never)
     private func currentToken(
         _ rendering: Rendering, _ sender: AttemptHTTPClient, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> String {
@@ -139,6 +141,7 @@ package final class WeChat: Integration {
     }
 
     /// The body of a response that reports a success.
+    @inline(never)
     private func accepted(_ response: IncomingResponse, _ used: String) throws(DeliveryFailure) -> JSONValue {
         try Self.checkComplete(response)
         let body: JSONValue
@@ -160,6 +163,7 @@ package final class WeChat: Integration {
         throw DeliveryFailure(body["errmsg"]?.string ?? "", mayRetry: isTokenBad || code == Self.busy)
     }
 
+    @inline(never)
     private func body(_ rendering: Rendering) throws(DeliveryFailure) -> [UInt8] {
         let content = rendering.message(message, "message", under: "") {
             $0.utf8.count <= Self.maxMessageLength

@@ -37,6 +37,7 @@ struct WeCom: Integration {
         return Receipt()
     }
 
+    @inline(never)
     private static func markdown(_ message: ChatMessage) -> JSONObject {
         let mentions = message.mentions { $0 != Mentions.everybody && !Mentions.isPhoneNumber($0) }
         let text = message.text(after: message.heading(bold: "**"), before: mentions.line { "<@\($0)>" }) {
@@ -45,6 +46,7 @@ struct WeCom: Integration {
         return JSONObject(sorting: [("content", text)])
     }
 
+    @inline(never)
     private static func text(_ message: ChatMessage) -> JSONObject {
         let mentions = message.mentions()
         let users = mentions.people.filter { !Mentions.isPhoneNumber($0) }
