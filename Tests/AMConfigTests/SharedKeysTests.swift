@@ -60,6 +60,25 @@ struct SharedKeysTests {
         #expect(loaded.written.ownKeys.count { $0.errorText.contains("field pause not found") } >= 3)
     }
 
+    @Test func `only Discord queues what is rate limited, and only without a written pause`() throws {
+        let loaded = try Self.load(
+            """
+              - url: http://x/
+              discord_configs:
+              - webhook_url: http://x/
+              - webhook_url: http://x/
+              - webhook_url: http://y/
+              - {webhook_url: 'http://x/', pause: 0s}
+              - {webhook_url: 'http://x/', pause: 1s}
+            """)
+        let all = loaded.settings.receivers[0].integrations
+        let chats = all.filter { $0.kind == "discord" }
+        #expect(chats.map(\.rateLimitPause) == [.seconds(2), .seconds(2), .seconds(2), .zero, .zero])
+        #expect(chats.map(\.pause) == [.zero, .zero, .zero, .zero, .seconds(1)])
+        #expect(chats.map { $0.destination == chats[0].destination } == [true, true, false, false, true])
+        #expect(all.filter { $0.kind == "webhook" }.map(\.rateLimitPause) == [.zero])
+    }
+
     @Test(arguments: ["-1s", "25h"]) func `a pause out of range is refused`(pause: String) {
         let rejection = Loading.rejection(Self.file("  - {url: 'http://x/', pause: \(pause)}\n"))
         #expect(rejection?.text == "pause must be between 0s and 24h")

@@ -133,6 +133,12 @@ struct HandoverNoticeTests {
         #expect(scene.notices(until: 9_000) == before)
     }
 
+    @Test func `after a rate limit it waits in the queue of a rate limit pause`() {
+        var scene = EngineScene(idle: Self.settings(announce: ["team"]) { $0.rateLimitPause = .seconds(7) })
+        scene.respond = { $0.attempt == 1 ? .tooFast : .delivered(keep: nil) }
+        #expect(scene.attempts(until: 400) == ["300 +OnCallHandover", "307 +OnCallHandover"])
+    }
+
     @Test func `it keeps the pause of its integration, behind the alerts that wait`() {
         var settings = Self.settings(announce: ["team"]) { $0.pause = .seconds(20) }
         (settings.route.receiver, settings.route.groupBy) = ("team", .names(["alertname"]))

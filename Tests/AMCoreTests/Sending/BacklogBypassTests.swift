@@ -44,6 +44,15 @@ import Testing
         #expect(scene.notifications.suffix(5).allSatisfy { $0.notification.alerts.count == 40 })
     }
 
+    @Test func `only the notifications that have skipped say so`() throws {
+        var scene = Self.storm(try Self.settings())
+        scene.page(0..<9)
+        scene.advance(to: 10)
+        let skipped = scene.notifications.map(\.notification).filter(\.hasSkippedBacklog)
+        #expect(scene.notifications.count == 40 + 9)
+        #expect(skipped.map(\.names) == (0..<8).map { "+Page\($0)" })
+    }
+
     @Test func `a page also skips the deliveries that wait, while another integration keeps up`() throws {
         var scene = Self.storm(try Self.settings(kinds: ["webhook", "slack"]), respond: ["slack"])
         scene.page(0..<9)

@@ -1,6 +1,7 @@
-import AMCore
 import AMText
 import Testing
+
+@testable import AMCore
 
 /// Which silences mute an alert while silences and labels come and go.
 struct SilenceMatchingTests {
@@ -40,6 +41,41 @@ struct SilenceMatchingTests {
         for host in ["1", "2"] { scene.post(["host": host, "x": "ab"]) }
         try scene.receive("second", #"x=~".*b""#)
         #expect(scene.silencesOfNew(["host": "3", "x": "ab"]) == ["first", "second"])
+    }
+
+    @Test(arguments: [
+        ("db-.*", ["db-", "db-1.eu", "db-12.eu", "db-1.us"]),
+        (".*eu", ["db-1.eu", "db-12.eu", "web-db-1.eu", "eu"]),
+        (".*db-1.*", ["db-1.eu", "db-12.eu", "db-1.us", "web-db-1.eu"]), ("db-..eu", ["db-1.eu"]),
+        ("db.*1.*us", ["db-1.us"]), ("[de].", ["db", "eu"]), ("other.*", []),
+    ])
+    func `a new pattern mutes exactly the known alerts that it matches`(pattern: String, muted: [String])
+        throws
+    {
+        var scene = Self.scene()
+        let hosts: [String] = ["db", "db-", "db-1.eu", "db-12.eu", "db-1.us", "web-db-1.eu", "eu"]
+        for host in hosts { scene.post(["host": host]) }
+        try scene.receive("s", "host=~\"\(pattern)\"")
+        #expect(hosts.filter { scene.silences(of: ["host": $0]) == ["s"] } == muted)
+        let listed = scene.value.tables.alerts.slots.indices.count {
+            scene.value.tables.alerts.slots[$0]?.silences.isEmpty == false
+        }
+        #expect(listed == muted.count)
+    }
+
+    @Test func `on-call searches the alerts of a silence only if the engine has not`() throws {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 500)]), firing: "Disk")
+        scene.advance(to: 20)
+        try scene.receive("s", #"alertname=~"D.*""#)
+        scene.advance(to: 30)
+        let silence: Silence = try #require(scene.value.tables.silences["s"])
+        let reviews: [Int] = ([nil, []] as [[AlertSlot]?]).map { matched in
+            var onCall: OnCall = scene.value.onCall
+            return onCall.handle(
+                .silenceChanged(silence, matched: matched), scene.value.tables, at: scene.now
+            ).count
+        }
+        #expect(reviews == [1, 0])
     }
 
     @Test func `a pattern applies to new labels after others were forgotten`() throws {
