@@ -18,8 +18,7 @@ struct ServerOptions {
     var hidesOverrides = true
     var logsSilences = false
     var alertGCInterval = GoDuration.zero
-    /// Nil if `--alerts.resolve-grace` was not given.
-    var resolveGrace: GoDuration?
+    var resolveGrace = GoDuration.zero
     var perAlertnameLimit = 0
     /// Nil if the limit is derived from the memory limit.
     var totalAlertLimit: Int?
@@ -129,6 +128,10 @@ extension ServerOptions {
             }, readFile: readFile)
         guard case .run(var options, let command) = outcome else { return outcome }
         options.cluster.hasFlag = clusterFlags.contains { !omitted.contains($0.name) }
+        // Alertmanager has no grace, so with one, a shadow would report each expiry as a difference.
+        if options.isShadow, omitted.contains("alerts.resolve-grace") {
+            (options.resolveGrace, options.flagValues["alerts.resolve-grace"]) = (.zero, ["0s"])
+        }
         return .run(options, command: command)
     }
 
@@ -209,7 +212,7 @@ extension ServerOptions {
                 "alerts.per-alertname-limit", \.perAlertnameLimit, "0",
                 "The maximum number of alerts with the same alertname; 0: no limit."),
             .value(
-                "alerts.resolve-grace", \.resolveGrace,
+                "alerts.resolve-grace", \.resolveGrace, default: "20m",
                 help: """
                     How long an expired alert of a rule evaluator waits for its sender before it is resolved, so \
                     that a restart of Prometheus resolves nothing. A shadow's default is 0s.
@@ -220,7 +223,7 @@ extension ServerOptions {
                     throw FlagError("\(Quote.quote(text)) is not a duration between 0s and 168h")
                 }
                 return grace
-            }.placeholder("20m"),
+            },
             .value(
                 "alerts.total-limit", \.totalAlertLimit, default: "auto",
                 help: """

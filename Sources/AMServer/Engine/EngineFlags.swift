@@ -15,8 +15,7 @@ extension EngineOptions {
         retention = options.retention
         maintenanceInterval = options.maintenanceInterval
         alertGCInterval = options.alertGCInterval
-        // Alertmanager has no grace, so with one, a shadow would report each expiry as a difference.
-        resolveGrace = options.resolveGrace ?? (options.isShadow ? .zero : Self.defaultResolveGrace)
+        resolveGrace = options.resolveGrace
         perAlertnameLimit = max(0, options.perAlertnameLimit)
         totalAlertLimit = options.alertLimitNow
         alertsWithinMemory = MemoryLimit.alerts(within: MemoryLimit.ofProcess() ?? MemoryLimit.ofMachine())
