@@ -70,6 +70,7 @@ let systemLibraries: [Target] = [
 /// Modules that open no sockets.
 let valueModules: [Target] = [
     module("AMBytes", ["CCrypto", "CCrypt", "CZlib"]),
+    module("AMMessages", ["AMBytes"]),
     module("AMText", ["CArguments", "CRE2"]),
     module("AMTemplate", ["AMText"]),
     module("AMSystem", ["AMText", "AMBytes"]),
@@ -78,8 +79,8 @@ let valueModules: [Target] = [
     module("AMCore", ["AMModel", "AMGossip", "AMText", "AMBytes", "CXXHash"]),
     module("AMConfig", ["AMModel", "AMTemplate", "AMText", "AMBytes", "CYAML"]),
     module("AMStore", ["AMCore", "AMSystem", "AMText", "AMBytes", "CFileStatus", "CSQLite"]),
-    module("AMNotify", ["AMConfig", "AMModel", "AMTemplate", "AMText", "AMBytes"]),
-    module("AMWeb", ["AMCore", "AMGossip", "AMText", "AMBytes", "CWebUI"]),
+    module("AMNotify", ["AMConfig", "AMModel", "AMTemplate", "AMText", "AMMessages", "AMBytes"]),
+    module("AMWeb", ["AMCore", "AMGossip", "AMText", "AMMessages", "AMBytes", "CWebUI"]),
 
     .target(
         name: "AMSimulation", dependencies: ["AMCore", "AMGossip", "AMText", "AMBytes"],
@@ -94,21 +95,24 @@ let valueModules: [Target] = [
     .target(
         name: "AMEngineTesting", dependencies: ["AMCore", "AMText"], path: "Tests/EngineSupport",
         swiftSettings: strict + optimized),
-    tests("AMBytesTests", ["AMBytes"]),
+    tests("AMBytesTests", ["AMMessages", "AMBytes"]),
     tests("AMTextTests", ["AMText"]),
     tests("AMTemplateTests", ["AMTemplate", "AMText"]),
     tests("AMGossipTests", ["AMGossip", "AMText", "AMBytes"]),
     tests("AMCoreTests", ["AMCore", "AMEngineTesting", "AMModel", "AMGossip", "AMText", "AMBytes"]),
-    tests("AMConfigTests", ["AMTemplate", "AMConfig", "AMCore", "AMText", "AMNotify"]),
+    tests("AMConfigTests", ["AMTemplate", "AMConfig", "AMCore", "AMText", "AMNotify", "AMMessages"]),
     tests("AMStoreTests", ["AMStore", "AMCore", "AMSystem", "AMText", "AMBytes", "CSQLite"]),
     tests(
         "AMNotifyTests",
-        ["AMTemplate", "AMNotify", "AMConfig", "AMCore", "AMEngineTesting", "AMText", "AMBytes"]),
+        [
+            "AMTemplate", "AMNotify", "AMConfig", "AMCore", "AMEngineTesting", "AMText", "AMMessages",
+            "AMBytes",
+        ]),
     tests(
         "AMWebTests",
         [
             "AMTemplate", "AMWeb", "AMConfig", "AMNotify", "AMCore", "AMEngineTesting", "AMGossip", "AMText",
-            "AMBytes",
+            "AMMessages", "AMBytes",
         ]),
     tests("SimulationTests", ["AMSimulation", "AMCore", "AMGossip", "AMText"]),
     tests("SourceRuleTests", []),
@@ -116,21 +120,22 @@ let valueModules: [Target] = [
 
 /// Modules that use the network, and the programs.
 let networkModules: [Target] = [
-    module("AMHTTPClient", ["AMSystem", "AMText", "AMBytes", "CCurl"]),
-    module("AMNet", ["AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"] + nio),
+    module("AMHTTPClient", ["AMSystem", "AMText", "AMMessages", "AMBytes", "CCurl"]),
+    module(
+        "AMNet", ["AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMMessages", "AMBytes", "CCurl"] + nio),
     .executableTarget(
         name: "AMServer",
         dependencies: [
             "AMWeb", "AMNotify", "AMConfig", "AMStore", "AMNet", "AMCore", "AMGossip", "AMTemplate",
-            "AMHTTPClient", "AMSystem", "AMText", "AMBytes", "CCrash", "CMemory",
+            "AMHTTPClient", "AMSystem", "AMText", "AMMessages", "AMBytes", "CCrash", "CMemory",
         ],
         swiftSettings: strict),
-    module("AMClient", ["AMHTTPClient", "AMSystem", "AMText", "AMBytes"]),
+    module("AMClient", ["AMHTTPClient", "AMSystem", "AMText", "AMMessages", "AMBytes"]),
     .executableTarget(
         name: "amtool",
         dependencies: [
             "AMClient", "AMNotify", "AMConfig", "AMHTTPClient", "AMCore", "AMTemplate", "AMSystem",
-            "AMText", "AMBytes",
+            "AMText", "AMMessages", "AMBytes",
         ],
         swiftSettings: strict),
     .systemLibrary(name: "CEpoll", path: "Tests/CEpoll"),
@@ -139,19 +144,21 @@ let networkModules: [Target] = [
         dependencies: ["CEpoll", "AMSystem", "AMText"],
         path: "Tests/Bench", exclude: ["run.sh", "https_load.py", "prometheus_load.py", "slack_receiver.py"],
         swiftSettings: strict),
-    tests("AMNetTests", ["AMNet", "AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"]),
+    tests(
+        "AMNetTests",
+        ["AMNet", "AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMMessages", "AMBytes", "CCurl"]),
     tests(
         "AMServerTests",
         [
             "AMServer", "AMNet", "AMStore", "AMConfig", "AMNotify", "AMWeb", "AMCore", "AMGossip",
-            "AMHTTPClient", "AMTemplate", "AMSystem", "AMText", "AMBytes", "CMemory", "CSQLite",
+            "AMHTTPClient", "AMTemplate", "AMSystem", "AMText", "AMMessages", "AMBytes", "CMemory", "CSQLite",
         ]),
-    tests("AMClientTests", ["AMClient", "AMText", "AMBytes"]),
+    tests("AMClientTests", ["AMClient", "AMText", "AMMessages", "AMBytes"]),
     tests(
         "AmtoolTests",
         [
             "amtool", "AMClient", "AMNotify", "AMConfig", "AMCore", "AMTemplate", "AMSystem", "AMText",
-            "AMBytes",
+            "AMMessages", "AMBytes",
         ]),
 ]
 
@@ -161,7 +168,7 @@ let fuzzers: [Target] = [
         name: "amfuzz",
         dependencies: [
             "AMWeb", "AMNotify", "AMHTTPClient", "AMConfig", "AMStore", "AMCore", "AMGossip", "AMTemplate",
-            "AMText", "AMBytes",
+            "AMText", "AMMessages", "AMBytes",
         ],
         path: "Tests/Fuzz",
         exclude: ["seeds"],

@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 // The operations of the API.

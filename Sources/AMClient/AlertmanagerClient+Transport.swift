@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 
 extension AlertmanagerClient {
     /// A request that a transport sends.

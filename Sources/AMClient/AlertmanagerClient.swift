@@ -1,5 +1,5 @@
-package import AMBytes
 import AMHTTPClient
+package import AMMessages
 import AMSystem
 import AMText
 

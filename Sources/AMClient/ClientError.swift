@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 
 /// Why a request failed.
 public struct ClientError: Error, Sendable, Hashable, CustomStringConvertible {

@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 
 /// How to connect to a server.
 public struct ClientOptions: Sendable {

@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// One endpoint of the API, with the names and statuses that its error messages are built from.

@@ -1,5 +1,5 @@
-package import AMBytes
 package import AMCore
+package import AMMessages
 package import AMText
 
 /// The current configuration, for the pages and metrics that show it.

@@ -1,5 +1,6 @@
 package import AMBytes
 package import AMCore
+package import AMMessages
 package import AMText
 
 /// The version of this program, for the status page, the API and the metrics.

@@ -1,7 +1,7 @@
-import AMBytes
 import AMClient
 import AMConfig
 import AMCore
+import AMMessages
 import AMNotify
 import AMText
 

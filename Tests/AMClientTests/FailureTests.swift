@@ -1,5 +1,5 @@
-import AMBytes
 import AMClient
+import AMMessages
 import Glibc
 import Testing
 

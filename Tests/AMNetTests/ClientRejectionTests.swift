@@ -1,6 +1,7 @@
 import AMBytes
 import AMGossip
 import AMHTTPClient
+import AMMessages
 import AMSystem
 import AMTesting
 import AMText

@@ -1,5 +1,6 @@
 import AMBytes
 import AMConfig
+import AMMessages
 import AMTesting
 import AMText
 import Glibc

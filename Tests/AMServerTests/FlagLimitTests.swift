@@ -1,4 +1,5 @@
-import AMBytes
+import AMCore
+import AMMessages
 import AMTesting
 import AMText
 import Testing

@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMStore
 import AMTesting
 import AMText

@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMNet
 import AMSystem
 import AMText

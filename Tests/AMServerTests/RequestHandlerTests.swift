@@ -1,6 +1,7 @@
 import AMBytes
 import AMConfig
 import AMCore
+import AMMessages
 import AMStore
 import AMTesting
 import AMText

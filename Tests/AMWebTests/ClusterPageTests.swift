@@ -1,6 +1,7 @@
 import AMBytes
 import AMCore
 import AMGossip
+import AMMessages
 import AMText
 import AMWeb
 import Testing

@@ -2,6 +2,7 @@ import AMBytes
 import AMConfig
 import AMCore
 import AMEngineTesting
+import AMMessages
 import AMNotify
 import AMTesting
 import AMText

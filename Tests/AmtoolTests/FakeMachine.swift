@@ -1,6 +1,6 @@
-import AMBytes
 import AMClient
 import AMConfig
+import AMMessages
 import AMText
 import Synchronization
 

@@ -1,6 +1,7 @@
 import AMBytes
 import AMConfig
 import AMCore
+import AMMessages
 import AMText
 import AMWeb
 

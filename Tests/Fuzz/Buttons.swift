@@ -1,6 +1,6 @@
-import AMBytes
 import AMCore
 import AMHTTPClient
+import AMMessages
 import AMNotify
 import AMText
 

@@ -1,5 +1,6 @@
 import AMBytes
 import AMGossip
+import AMMessages
 
 /// Data from peers.
 enum Gossip {

@@ -20,7 +20,7 @@ enum RuleEvaluator {
     ) -> Bool {
         // Scene: `an alert under resolve_timeout has no grace`
         guard !posted.isTimeout else { return false }
-        let isRepeat = old.map { isRepeat(posted, of: $0) } ?? false
+        let isRepeat = old.map { repeats(posted, $0) } ?? false
         // A post that does not extend the alert, such as that of a second evaluator, changes nothing.
         // Scene: `a post that does not extend an alert leaves its mark`
         if let old, old.isFromRuleEvaluator, isRepeat || posted.endsAt <= old.endsAt { return true }
@@ -31,7 +31,7 @@ enum RuleEvaluator {
 
     /// Whether a post shows that its sender remembers the alert from its previous post.
     /// Scene: `only the alerts of a rule evaluator get the grace`
-    private static func isRepeat(_ posted: AlertTimes, of old: AlertTimes) -> Bool {
+    private static func repeats(_ posted: AlertTimes, _ old: AlertTimes) -> Bool {
         let extends = posted.updatedAt < old.endsAt && old.endsAt < posted.endsAt
         // A job may give the start of its run, which is old too, but is after its previous post.
         return extends && posted.startsAt + AlertMerge.clockTolerance < posted.updatedAt
@@ -40,7 +40,7 @@ enum RuleEvaluator {
 
     private static func namesEvaluator(_ url: UnsafeRawBufferPointer) -> Bool {
         urlParts.contains { part in
-            let bytes = bytes(of: part)
+            let bytes = Self.bytes(of: part)
             return url.indices.contains { url[$0] == bytes[0] && url[$0...].starts(with: bytes) }
         }
     }

@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 internal import AMText
 import Glibc
 

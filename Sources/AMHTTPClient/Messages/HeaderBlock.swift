@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 
 /// Reads a response header as libcurl passes it: status line, fields, an empty line.
 enum HeaderBlock {

@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 import AMText
 
 /// One request in a chain of redirects.

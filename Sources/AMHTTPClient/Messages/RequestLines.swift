@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMText
 
 /// Builds the header lines of a request in the form that libcurl expects. All functions are pure.

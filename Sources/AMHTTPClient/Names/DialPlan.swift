@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMText
 
 /// The server or proxy that a request connects to.

@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMText
 
 /// A JSON Web Token that identifies the client, signed with its private key.

@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// What is posted to a token endpoint.

@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// Reads the response of a token endpoint.

@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 
 /// Decides which proxy a request uses, based only on the option, the URL and the environment.
 /// Source: Go golang.org/x/net/http/httpproxy, prometheus/common config.ProxyConfig.

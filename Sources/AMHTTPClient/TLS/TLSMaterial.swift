@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 internal import AMText
 
 /// The certificates and the key of TLS options, read and checked. Requests with equal material may share

@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// The messages between a client and a SOCKS 5 proxy. Source: RFC 1928, RFC 1929.

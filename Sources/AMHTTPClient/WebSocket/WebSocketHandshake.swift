@@ -1,4 +1,5 @@
-package import AMBytes
+internal import AMBytes
+package import AMMessages
 import AMText
 
 /// All that happens on a new connection until it carries WebSocket frames: the tunnel through a proxy, TLS

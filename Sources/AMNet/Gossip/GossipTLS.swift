@@ -1,5 +1,6 @@
-package import AMBytes
+internal import AMBytes
 import AMGossip
+package import AMMessages
 import NIOCore
 import NIOSSL
 

@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 
 /// Sends messages to one topic. librdkafka connects and retries on its own threads. Use an instance from one
 /// thread only.

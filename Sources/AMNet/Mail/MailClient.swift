@@ -1,5 +1,5 @@
-package import AMBytes
 package import AMHTTPClient
+package import AMMessages
 import AMSystem
 package import AMText
 import Glibc

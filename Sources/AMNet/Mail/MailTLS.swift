@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import NIOCore
 
 /// The TLS settings of a connection with a mail server.

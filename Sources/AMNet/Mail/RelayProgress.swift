@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// Lets one SMTP session report its progress, and learn whether its server serves other sessions.

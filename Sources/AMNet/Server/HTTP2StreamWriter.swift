@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import NIOCore
 import NIOHTTP1
 import NIOHTTP2

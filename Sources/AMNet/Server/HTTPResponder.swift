@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 import Synchronization
 
 /// Responds to one request, once, from any thread and at any time. If the last copy is released without a

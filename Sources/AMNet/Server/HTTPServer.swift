@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 import AMSystem
 import Glibc
 import NIOCore

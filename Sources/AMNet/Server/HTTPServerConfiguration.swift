@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 
 package struct HTTPServerConfiguration: Sendable {
     package enum Listen: Sendable, Equatable {

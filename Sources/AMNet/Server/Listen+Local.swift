@@ -2,6 +2,7 @@
 // socket types as part of whichever module it loads first.
 import AMBytes
 import AMGossip
+import AMMessages
 import CCurl
 import Glibc
 

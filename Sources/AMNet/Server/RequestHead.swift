@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 
 /// The header section of a request, with the fields that decide how the request is handled.
 struct RequestHead {

@@ -1,5 +1,6 @@
 import AMBytes
 import AMHTTPClient
+import AMMessages
 import AMText
 
 /// The status line and header section of a response.

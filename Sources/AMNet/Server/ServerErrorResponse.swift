@@ -1,5 +1,5 @@
-import AMBytes
 import AMHTTPClient
+import AMMessages
 
 /// An error response of the server itself, with the text of Go's net/http.
 /// Source: Go net/http server.go, `badRequestError` and `statusError`.

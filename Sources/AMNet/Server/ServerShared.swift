@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import NIOCore
 import NIOPosix
 import Synchronization

@@ -1,5 +1,6 @@
-package import AMBytes
+internal import AMBytes
 import AMHTTPClient
+package import AMMessages
 import AMSystem
 import AMText
 import NIOCore

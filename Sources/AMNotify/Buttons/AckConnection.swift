@@ -1,5 +1,5 @@
-package import AMBytes
 internal import AMConfig
+package import AMMessages
 package import AMModel
 package import AMText
 

@@ -1,5 +1,6 @@
 package import AMBytes
 package import AMConfig
+internal import AMMessages
 package import AMModel
 package import AMText
 internal import Synchronization

@@ -1,5 +1,5 @@
-package import AMBytes
 package import AMConfig
+package import AMMessages
 package import AMText
 
 extension HTTPClientOptions {

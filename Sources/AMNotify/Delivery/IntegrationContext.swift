@@ -1,4 +1,5 @@
-package import AMBytes
+internal import AMBytes
+package import AMMessages
 package import AMModel
 package import AMText
 

@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 package import AMText
 
 /// An OAuth 2.0 token for logging in at an SMTP server.

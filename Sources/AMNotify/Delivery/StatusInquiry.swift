@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 package import AMModel
 package import AMText
 

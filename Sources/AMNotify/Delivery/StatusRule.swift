@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 internal import AMModel
 
 /// What a status code means for a notification, unless the integration has a rule of its own: 2xx is a

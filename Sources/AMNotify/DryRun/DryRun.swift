@@ -1,5 +1,6 @@
 internal import AMBytes
 package import AMConfig
+internal import AMMessages
 package import AMText
 internal import Synchronization
 

@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 internal import Synchronization
 
 /// An SMTP server that accepts everything, offers encryption but no authentication, and forwards nothing.

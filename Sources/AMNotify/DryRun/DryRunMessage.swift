@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 internal import AMText
 
 /// The fields of one request or email of a dry run.

@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 internal import AMText
 
 /// Reads an email that this program wrote, and decodes its headers and parts.

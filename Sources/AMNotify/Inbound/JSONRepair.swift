@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 internal import AMText
 
 /// Repairs JSON in which a script has pasted a message into a string without escaping it.

@@ -1,5 +1,6 @@
-import AMBytes
+internal import AMBytes
 package import AMConfig
+import AMMessages
 internal import AMText
 
 /// Warns about services that are or will be discontinued, and suggests what to do. The paths of the findings

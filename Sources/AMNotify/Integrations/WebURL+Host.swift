@@ -1,5 +1,5 @@
-import AMBytes
 import AMConfig
+import AMMessages
 import AMText
 
 extension WebURL? {

@@ -1,4 +1,5 @@
-package import AMBytes
+internal import AMBytes
+package import AMMessages
 package import AMText
 
 /// A collector's response to a batch of spans.

@@ -1,5 +1,6 @@
-package import AMBytes
+internal import AMBytes
 package import AMConfig
+package import AMMessages
 package import AMModel
 package import AMText
 

@@ -2,6 +2,7 @@ import AMBytes
 import AMConfig
 import AMCore
 import AMGossip
+import AMMessages
 import AMNet
 import AMNotify
 import AMSystem

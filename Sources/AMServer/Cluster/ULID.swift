@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// Generates the default name of a node: unique, and sortable by creation time.

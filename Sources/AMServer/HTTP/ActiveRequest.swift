@@ -1,5 +1,5 @@
-import AMBytes
 import AMCore
+import AMMessages
 import AMSystem
 import AMText
 import AMWeb

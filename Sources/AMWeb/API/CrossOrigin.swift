@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// The CORS policy for a request: what scripts on other web pages may do with the API.

@@ -1,5 +1,5 @@
-internal import AMBytes
 package import AMCore
+internal import AMMessages
 internal import AMText
 internal import Synchronization
 

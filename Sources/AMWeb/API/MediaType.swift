@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 
 /// A `Content-Type` that cannot be parsed, with Go's error text.
 struct MediaTypeError: Error, Equatable {

@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// GET /api/amserver/v1/shadow: how the notifications that a shadow node would have sent differ from those

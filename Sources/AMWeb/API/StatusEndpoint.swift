@@ -1,6 +1,7 @@
 internal import AMBytes
 internal import AMCore
 internal import AMGossip
+internal import AMMessages
 internal import AMText
 
 /// GET /status.

@@ -1,5 +1,5 @@
-internal import AMBytes
 package import AMCore
+internal import AMMessages
 
 /// Who has made a request, and what they may do.
 package struct Caller: Sendable {

@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 package import AMText
 
 /// Which web pages may call the API through their visitors' browsers.

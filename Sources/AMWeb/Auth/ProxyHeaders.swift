@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// The identity headers that an authenticating proxy has added to a request.

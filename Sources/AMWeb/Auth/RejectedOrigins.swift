@@ -1,5 +1,5 @@
-package import AMBytes
 package import AMCore
+package import AMMessages
 package import AMText
 
 /// Rate-limits the log lines about rejected cross-origin requests, because any web page can cause them.

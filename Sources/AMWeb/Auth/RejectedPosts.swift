@@ -1,5 +1,6 @@
-package import AMBytes
+internal import AMBytes
 package import AMCore
+package import AMMessages
 package import AMText
 
 /// Tracks rejected requests that carried alerts or the beats of a heartbeat. Such a rejection would otherwise

@@ -1,5 +1,6 @@
 package import AMBytes
 package import AMCore
+package import AMMessages
 internal import AMText
 
 /// Authenticates and authorises requests. This is the only check of an endpoint's `Access`.

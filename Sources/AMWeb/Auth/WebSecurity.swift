@@ -1,5 +1,6 @@
-package import AMBytes
+internal import AMBytes
 import AMCore
+package import AMMessages
 package import AMText
 
 /// What the web configuration file requires of every request.

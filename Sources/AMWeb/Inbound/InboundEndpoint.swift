@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// The endpoints of `inbound_webhooks`, which turn requests of other services into alerts. Most of those

@@ -1,5 +1,6 @@
-package import AMBytes
+internal import AMBytes
 internal import AMCore
+package import AMMessages
 internal import AMText
 
 /// The inbound webhook that a request is meant for, by its path alone.

@@ -1,5 +1,6 @@
-package import AMBytes
+internal import AMBytes
 package import AMCore
+package import AMMessages
 package import AMText
 
 /// Tracks requests that inbound webhooks have rejected. Most senders do not retry, so each rejection is a

@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// GET /api/amserver/v1/alerts. The client names the *revision* (version) of the alert list that it has, and

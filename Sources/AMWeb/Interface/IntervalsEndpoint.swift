@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// GET /api/amserver/v1/intervals: the time intervals, each with a calendar of a week.

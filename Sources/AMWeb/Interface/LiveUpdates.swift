@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 internal import Synchronization
 

@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 
 /// Makes a browser ask for a password. If the access file lets `anyone` read, the web interface loads without
 /// a 401, so the browser would never ask.

@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// /api/amserver/v1/pages: manual pages. Somebody pages a schedule or a person, checks the page's

@@ -1,5 +1,5 @@
-package import AMBytes
 import AMCore
+package import AMMessages
 package import AMText
 
 /// Counters of HTTP requests. Not synchronised: the request handler protects them with a lock.

@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// The page `/metrics`.

@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// GET and POST /ack/TOKEN: the page behind the link in a notification. GET changes nothing, because mail

@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// The web pages behind an acknowledgement link. The reader may have no login, and so could not load other

@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// Serves on-call shifts as a calendar subscription. Calendar services send no passwords, so they get a

@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// POST /ack/TOKEN/call: Twilio reports the key that was pressed during a call, and speaks the response.

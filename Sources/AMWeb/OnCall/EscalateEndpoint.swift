@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// /api/amserver/v1/alerts/escalate. POST triggers the next escalation step now, for the groups of the

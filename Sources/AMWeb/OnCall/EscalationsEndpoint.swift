@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// GET /api/amserver/v1/escalations: the configured escalation steps of each route, with their receivers and

@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// /api/amserver/v1/heartbeats: the list of heartbeats, and their beats.

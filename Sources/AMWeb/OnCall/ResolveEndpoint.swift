@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// POST /api/amserver/v1/alerts/resolve: a user resolves alerts that their sender will never resolve.

@@ -1,4 +1,5 @@
 internal import AMBytes
+internal import AMMessages
 internal import Synchronization
 
 /// Compresses responses with gzip for clients that accept it.

@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// One method of one path, with all that the server must know to serve it. `Endpoint.all` is the table.

@@ -1,4 +1,5 @@
 internal import AMBytes
+internal import AMMessages
 internal import AMText
 
 /// Routes *signed links*: URLs with a token that replaces a login, for acknowledgements, calendars and

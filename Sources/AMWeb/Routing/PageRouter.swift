@@ -1,5 +1,6 @@
 internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// Routes everything except API v2 and signed links: the web interface, `/api/amserver/v1`, health checks,

@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMCore
+internal import AMMessages
 internal import AMText
 
 /// Responds with 304 to a client that has the current version of a list. Only a request with `If-None-Match`

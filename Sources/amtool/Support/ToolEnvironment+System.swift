@@ -1,7 +1,7 @@
-import AMBytes
 import AMClient
 import AMConfig
 import AMHTTPClient
+import AMMessages
 import AMSystem
 import AMText
 import Glibc

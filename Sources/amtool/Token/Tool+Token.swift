@@ -1,6 +1,7 @@
 import AMBytes
 import AMClient
 import AMConfig
+import AMMessages
 import AMText
 
 extension ToolCommand {

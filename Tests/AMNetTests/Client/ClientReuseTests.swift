@@ -1,5 +1,6 @@
 import AMBytes
 import AMHTTPClient
+import AMMessages
 import AMTesting
 import Glibc
 import Synchronization

@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMSystem
 import AMText
 import Synchronization

@@ -1,5 +1,5 @@
-import AMBytes
 import AMHTTPClient
+import AMMessages
 import AMTesting
 import Testing
 

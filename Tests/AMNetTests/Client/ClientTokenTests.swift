@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMTesting
 import AMText
 import Synchronization

@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMTesting
 import Testing
 

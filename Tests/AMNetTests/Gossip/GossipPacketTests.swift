@@ -1,5 +1,6 @@
 import AMBytes
 import AMGossip
+import AMMessages
 import AMNet
 import AMTesting
 import Glibc

@@ -1,5 +1,5 @@
-import AMBytes
 import AMGossip
+import AMMessages
 import AMNet
 import AMTesting
 import Testing

@@ -1,6 +1,7 @@
 import AMBytes
 import AMGossip
 import AMHTTPClient
+import AMMessages
 import AMNet
 import AMTesting
 import Synchronization

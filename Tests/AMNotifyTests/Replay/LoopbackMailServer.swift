@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMNotify
 import AMText
 import Synchronization

@@ -1,7 +1,7 @@
-import AMBytes
 import AMConfig
 import AMCore
 import AMEngineTesting
+import AMMessages
 import AMNotify
 import AMTesting
 import AMText

@@ -1,6 +1,6 @@
-import AMBytes
 import AMConfig
 import AMCore
+import AMMessages
 import AMNotify
 import AMText
 import Testing

@@ -1,5 +1,6 @@
 import AMBytes
 import AMConfig
+import AMMessages
 import AMTemplate
 import AMTesting
 import AMText

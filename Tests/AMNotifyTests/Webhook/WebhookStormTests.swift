@@ -1,5 +1,6 @@
-import AMBytes
 import AMCore
+import AMMessages
+import AMNotify
 import AMText
 import Testing
 

@@ -164,7 +164,8 @@ struct OverridePlanner {
         case (nil, nil): return true
         case (let first?, let second?): return first.sameBytes(as: second)
         case (let absent?, nil), (nil, let absent?):
-            return (one.receiver ?? other.receiver).flatMap(settings.schedule)?.hasParticipant(absent) == true
+            let schedule = (one.receiver ?? other.receiver).flatMap(settings.schedule(named:))
+            return schedule?.hasParticipant(absent) == true
         }
     }
 

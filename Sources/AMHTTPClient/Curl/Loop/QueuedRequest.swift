@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// One request on its way through queue, transfers and redirects. Used only on the client's thread.

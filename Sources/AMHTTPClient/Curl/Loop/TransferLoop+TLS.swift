@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 
 /// Provides the trust stores of requests, and the timeout and throttling of their handshakes.
 extension TransferLoop {

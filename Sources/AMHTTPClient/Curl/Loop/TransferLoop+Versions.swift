@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// Remembers which destinations speak HTTP/1.1, and lets the requests to all others wait for a connection

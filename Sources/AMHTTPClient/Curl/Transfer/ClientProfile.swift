@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 
 /// Caches what all requests with equal `HTTPClientOptions` need: the secrets from files, the parsed proxy
 /// rules, and libcurl handles that are already configured. Used only on the client's thread.

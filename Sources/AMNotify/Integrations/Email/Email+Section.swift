@@ -1,5 +1,6 @@
 internal import AMBytes
 package import AMConfig
+internal import AMMessages
 internal import AMTemplate
 
 extension Email {

@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 internal import AMText
 
 /// The bytes of an email.

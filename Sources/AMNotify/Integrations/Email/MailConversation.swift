@@ -1,4 +1,5 @@
 internal import AMBytes
+internal import AMMessages
 internal import AMText
 
 /// One SMTP session. The errors of each step have Alertmanager's text.

@@ -1,5 +1,5 @@
-import AMBytes
 import AMConfig
+import AMMessages
 import AMModel
 import AMText
 

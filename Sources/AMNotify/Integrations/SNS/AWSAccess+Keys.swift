@@ -1,5 +1,5 @@
-internal import AMBytes
 internal import AMConfig
+internal import AMMessages
 internal import AMModel
 internal import AMText
 

@@ -1,4 +1,5 @@
 internal import AMBytes
+internal import AMMessages
 internal import AMText
 
 /// Keys that sign requests to AWS.

@@ -1,4 +1,4 @@
-package import AMBytes
+package import AMMessages
 package import AMModel
 package import AMText
 

@@ -1,4 +1,4 @@
-internal import AMBytes
+internal import AMMessages
 internal import AMModel
 internal import AMText
 

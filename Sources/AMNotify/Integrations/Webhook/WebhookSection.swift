@@ -1,5 +1,5 @@
-internal import AMBytes
 package import AMConfig
+internal import AMMessages
 import AMTemplate
 package import AMText
 

@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMText
 
 /// Signs requests. Source: Standard Webhooks 1.0.0, "Signature scheme".

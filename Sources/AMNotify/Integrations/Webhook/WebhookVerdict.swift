@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMText
 
 /// Detects errors that a webhook reports in the body of a 2xx response.

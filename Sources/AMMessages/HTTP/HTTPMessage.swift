@@ -1,3 +1,6 @@
+internal import AMBytes
+
+
 /// The header fields of an HTTP message, in order. Names are case-insensitive.
 package struct HTTPFields: Sendable, Equatable {
     /// One field as it is sent.
@@ -33,22 +36,6 @@ package struct HTTPFields: Sendable, Equatable {
 
     /// Adds a field after the others.
     package mutating func add(_ name: String, _ value: String) { all.append(Field(name, value)) }
-}
-
-extension String {
-    /// Whether both strings are equal, ignoring the case of ASCII letters.
-    package func equalsIgnoringASCIICase(_ other: String) -> Bool {
-        guard utf8.count == other.utf8.count else { return false }
-        var (a, b) = (self, other)
-        return a.withUTF8 { x in
-            b.withUTF8 { y in
-                x.indices.allSatisfy { i in
-                    let lower = x[i] | 0x20
-                    return x[i] == y[i] || lower == y[i] | 0x20 && lower >= 0x61 && lower <= 0x7A
-                }
-            }
-        }
-    }
 }
 
 /// A complete request as the server received it, with chunks joined.

@@ -1,3 +1,5 @@
+package import AMBytes
+
 /// How to reach a server: the settings of `http_config` as plain values for the HTTP client. Files are read
 /// again for each request, so that a rotated secret or certificate takes effect at once.
 package struct HTTPClientOptions: Sendable, Hashable {
