@@ -43,6 +43,7 @@ final class FailingServices: Sendable {
     /// What an attempt did.
     struct Run: Sendable {
         var steps: [Step] = []
+        var requests: [OutgoingRequest] = []
         var hasMailArrived = false
         /// The log lines, and the reports of failed templates and rejected recipients.
         var output: [String] = []
@@ -188,6 +189,7 @@ final class FailingServices: Sendable {
     }
 
     private func respond(to request: OutgoingRequest) -> Result<IncomingResponse, TransportFailure> {
+        run.withLock { $0.requests.append(request) }
         guard let fault = begin(.request) else { return Attempts.response(200, Self.acceptance(of: request)) }
         let echo = SecretEchoTests.echo(request)
         func failure(_ kind: TransportFailure.Kind) -> TransportFailure {

@@ -63,6 +63,15 @@ struct SampleEntry: Sendable, CustomStringConvertible {
         return copy
     }
 
+    /// Returns the entry without these settings, which are added to `global` instead.
+    func inheriting(_ keys: String) throws -> SampleEntry {
+        let added: [YAMLValue.Pair] = try #require(YAMLValue.reading("{\(keys)}")).pairs
+        var copy: SampleEntry = self
+        copy.settings = .map(settings.pairs.filter { old in !added.contains { $0.key == old.key } })
+        copy.global = .map(global.pairs + added)
+        return copy
+    }
+
     func load() throws -> Configuration<any Integration> {
         let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
         return try ConfigurationLoader(catalogue: .known, environment: environment)
