@@ -121,12 +121,7 @@ package struct Alertmanager: Sendable {
         }
         if let settings = options.cluster, settings.sharesAlerts, shadow == nil {
             sharing = AlertSharing(
-                own: settings.gossip.name, limits: options.limits.sharing,
-                configuration: tables.settings.contentHash, at: now)
-            sharing?.graceTransfer = GraceTransfer(options, at: now.steady)
-            if settings.knowsOffers { sharing?.fetch = InitialFetch(at: now.wall) }
-            sharing?.installation = Installation(
-                options, configuration: tables.settings.contentHash, at: now.wall)
+                own: settings.gossip.name, options, configuration: tables.settings.contentHash, at: now)
         }
         timers.add(.alive, at: now.steady + options.limits.aliveInterval)
         timers.add(.collectAlerts, at: now.steady + options.alertGCInterval)

@@ -26,11 +26,9 @@ extension Alertmanager {
             if let peers = cluster?.peers { shadow?.peersChanged(peers, at: now) }
             let nodes = (cluster?.metadata ?? []).filter(\.peerMetadata.sharesAlerts).map {
                 Installation.Node(
-                    name: $0.name, endpoint: $0.endpoint, configuration: $0.peerMetadata.configuration,
-                    servesFetches: $0.peerMetadata.servesFetches)
+                    name: $0.name, endpoint: $0.endpoint, configuration: $0.peerMetadata.configuration)
             }
-            let makesOffers = cluster?.allSupportOffers(nodes.map(\.name)) == true
-            share(.peers(nodes, members: cluster?.otherNotifyingMembers ?? [], makesOffers: makesOffers))
+            share(.peers(nodes, members: cluster?.otherNotifyingMembers ?? []))
             for index in queues.all.indices { sendToQueue(index, .changed) }
         case .missedAlerts:
             share(.compare)

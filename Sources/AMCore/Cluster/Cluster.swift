@@ -132,9 +132,7 @@ struct Cluster: Sendable {
         unreachable = UnreachablePeers(limits)
         readiness = Readiness(settings, at: now.steady)
         var gossip = settings.gossip
-        var peerMetadata = PeerMetadata(
-            sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers)
-        peerMetadata.configuration = configuration
+        let peerMetadata = PeerMetadata(sharesAlerts: settings.sharesAlerts, configuration: configuration)
         gossip.metadata = isShadow ? [] : peerMetadata.bytes
         gossip.avoidsStrangers = isShadow
         membership = Membership(gossip)
@@ -162,7 +160,6 @@ struct Cluster: Sendable {
         case .merged:
             statesBeingDecoded = max(0, statesBeingDecoded - 1)
             checkCaughtUp()
-        case .comparedAlerts: readiness.comparisonContinued(at: now.steady)
         case .fetched(let progress): readiness.fetchChanged(to: progress, at: now.steady)
         case .newest(let moment): checkClock(moment)
         case .standstill(let standstill): stoodStill(standstill)
@@ -235,13 +232,6 @@ struct Cluster: Sendable {
         membership.liveMembers.map(\.name).filter {
             $0 != settings.gossip.name && !$0.description.hasPrefix(ShadowOptions.namePrefix)
         }
-    }
-
-    /// Whether this node and all named nodes support offers. An offer has only the hash of an alert's new
-    /// annotations, and a peer requests them if it needs them. Older versions lack this feature.
-    func allSupportOffers(_ names: [NodeName]) -> Bool {
-        settings.knowsOffers
-            && metadata.allSatisfy { $0.peerMetadata.knowsOffers || !names.contains($0.name) }
     }
 
     /// Registers an outgoing stream message and returns its tag.

@@ -25,9 +25,6 @@ enum ClusterInput: Sendable {
     case exchangeStates
     /// The engine has finished merging the state of another node.
     case merged
-    /// A peer has sent a message of an alert comparison, in which two nodes find the alerts that one of them
-    /// lacks. So this node is still receiving the cluster's alerts.
-    case comparedAlerts
     /// The progress of this node's `InitialFetch` has changed.
     case fetched(InitialFetch.Progress)
     /// The newest timestamp in the records that another node sent, to detect a clock that is ahead.

@@ -19,9 +19,6 @@ package struct ClusterSettings: Sendable {
     package var reconnectTimeout: GoDuration = .hours(6)
     /// Whether alerts are shared with other AMServer nodes.
     package var sharesAlerts = true
-    /// Whether the node supports delta-encoded alerts and offers, which send only the hash of new
-    /// annotations. No flag sets this. The simulation sets it to false to model older versions.
-    package var knowsOffers = true
 
     package init(gossip: GossipSettings, peers: [String] = []) {
         self.gossip = gossip

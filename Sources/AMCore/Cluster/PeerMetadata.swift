@@ -4,39 +4,21 @@
 package struct PeerMetadata: Sendable, Hashable {
     /// Whether the node takes part in sharing alerts.
     package var sharesAlerts: Bool
-    /// Whether the node understands delta-encoded alerts, and *offers*: messages with only the hash of an
-    /// alert's new annotations, which the node then requests if it needs them.
-    package var knowsOffers: Bool
-    /// Whether the node has implicit routes for the manual pages that its peers share with it.
-    var hasImplicitRoutes: Bool
-    /// Whether the node tells a new node when it has sent all alerts (`InitialFetch`).
-    var servesFetches: Bool
     /// The hash of the configuration file that the node started with. A peer with the same hash knows that
-    /// the node is from its own deployment, and shares alerts with it. 0 if the node shares alerts with every
-    /// node.
-    var configuration: UInt64 = 0
+    /// the node is from its own deployment, and shares alerts with it.
+    let configuration: UInt64
 
-    package init(sharesAlerts: Bool, knowsOffers: Bool = true) {
+    package init(sharesAlerts: Bool, configuration: UInt64) {
         self.sharesAlerts = sharesAlerts
-        self.knowsOffers = sharesAlerts && knowsOffers
-        hasImplicitRoutes = sharesAlerts
-        servesFetches = self.knowsOffers
+        self.configuration = configuration
     }
 
     private static let mark = Array("amserver/1".utf8)
-    private static let sharing = Array(" alerts".utf8)
-    private static let offers = Array(" offers".utf8)
-    private static let pages = Array(" pages".utf8)
-    private static let fetches = Array(" fetches".utf8)
+    /// Only the first word is read here. A peer of 0.15.0 turns a feature off for each word that is missing.
+    private static let sharing = " alerts offers pages fetches"
 
     /// The encoded metadata.
-    package var bytes: [UInt8] {
-        var words = (sharesAlerts ? Self.sharing : []) + (knowsOffers ? Self.offers : [])
-        if hasImplicitRoutes { words += Self.pages }
-        if servesFetches { words += Self.fetches }
-        let hash = configuration == 0 ? "" : " #\(configuration)"
-        return Self.mark + words + Array(hash.utf8)
-    }
+    package var bytes: [UInt8] { Self.mark + "\(sharesAlerts ? Self.sharing : "") #\(configuration)".utf8 }
 
     /// Decodes metadata, or returns nil if the node is not an AMServer node. Later versions may add words.
     package init?(_ metadata: [UInt8]) {
@@ -45,9 +27,6 @@ package struct PeerMetadata: Sendable, Hashable {
         guard rest.isEmpty || rest.first == UInt8(ascii: " ") else { return nil }
         let words = rest.split(separator: UInt8(ascii: " "))
         sharesAlerts = words.contains { $0.elementsEqual("alerts".utf8) }
-        knowsOffers = words.contains { $0.elementsEqual("offers".utf8) }
-        hasImplicitRoutes = words.contains { $0.elementsEqual("pages".utf8) }
-        servesFetches = words.contains { $0.elementsEqual("fetches".utf8) }
         let digits = words.first { $0.first == UInt8(ascii: "#") }?.dropFirst() ?? []
         configuration = UInt64(String(decoding: digits, as: UTF8.self)) ?? 0
     }

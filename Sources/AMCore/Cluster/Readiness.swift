@@ -14,9 +14,8 @@ struct Readiness: Sendable {
         case ended
     }
 
-    /// A new node gets the alerts after the silences, by comparing its alerts with a peer's in several steps.
-    /// Peers before 0.13.0 do not mark the last step. The steps are a quarter of a second apart, so the
-    /// comparison with such a peer counts as finished after this long without one.
+    /// How long a node waits for alerts while it has no peer to fetch them from. Its fetch may not have
+    /// reported yet, or the other nodes may belong to another installation.
     private static let quietPeriod = GoDuration.seconds(1)
 
     /// Whether the node has received the cluster's state. Once true it stays true, so that a load balancer
@@ -26,7 +25,8 @@ struct Readiness: Sendable {
     private(set) var wakeAt: SteadyTime?
     /// When to stop waiting for lookups and alerts.
     let deadline: SteadyTime
-    private var lastStepAt: SteadyTime?
+    /// When the join ended, or the progress of the fetch changed after that.
+    private var quietSince: SteadyTime?
     private var fetch: InitialFetch.Progress = .unavailable
 
     init(_ settings: ClusterSettings, at now: SteadyTime) {
@@ -38,13 +38,9 @@ struct Readiness: Sendable {
     /// Whether the node waits for alerts that it has asked a peer for.
     var isFetching: Bool { fetch == .running }
 
-    mutating func comparisonContinued(at now: SteadyTime) {
-        if lastStepAt != nil { lastStepAt = now }
-    }
-
     mutating func fetchChanged(to progress: InitialFetch.Progress, at now: SteadyTime) {
         fetch = progress
-        comparisonContinued(at: now)
+        if quietSince != nil { quietSince = now }
     }
 
     /// - Parameter expectsAlerts: Whether this node and a live peer share alerts.
@@ -53,8 +49,8 @@ struct Readiness: Sendable {
         case .lookingUp: wakeAt = deadline
         case .exchanging: wakeAt = nil
         case .ended:
-            let since = lastStepAt ?? now
-            lastStepAt = since
+            let since = quietSince ?? now
+            quietSince = since
             wakeAt =
                 switch fetch {
                 case .running: deadline

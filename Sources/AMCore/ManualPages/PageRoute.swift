@@ -2,10 +2,6 @@ package import AMText
 
 /// The labels with which a manual page reaches its target, and the routes that it then matches.
 package struct PageRoute: Sendable {
-    package struct Unreachable: Error {
-        package let text: String
-    }
-
     /// The maximum number of label sets that are tried for one route, and for all routes.
     private static let maxAttempts = (perRoute: 200, total: 5_000)
 
@@ -19,9 +15,7 @@ package struct PageRoute: Sendable {
     ///
     /// A person's office hours must not hold a page while that person is on call. So the page then avoids the
     /// routes that are muted now, unless they name pages.
-    package init(to target: String, pageID: String, in view: AlertmanagerView, at now: Timestamp)
-        throws(Unreachable)
-    {
+    package init(to target: String, pageID: String, in view: AlertmanagerView, at now: Timestamp) {
         let (entries, router) = (view.routes.entries, StandaloneRouter(view.settings))
         let fixed: LabelSet = [
             "alertname": ManualPage.alertname, ManualPage.idLabel: pageID, ManualPage.targetLabel: target,
@@ -38,7 +32,7 @@ package struct PageRoute: Sendable {
             1, min(Self.maxAttempts.perRoute, Self.maxAttempts.total / max(1, candidates.count)))
         let search = LabelSearch(view.routes, fixed: fixed)
         var best: (labels: LabelSet, rank: [Int64])?
-        let avoidsMuted = view.settings.isOnCall(target, at: now) && view.peerWithoutImplicitRoutes == nil
+        let avoidsMuted = view.settings.isOnCall(target, at: now)
         let avoided = Set(
             candidates.filter { position in
                 avoidsMuted && !paths[position].contains(where: \.addressesPages)
@@ -68,13 +62,6 @@ package struct PageRoute: Sendable {
         }
         labels = chosen
         positions = match(labels)
-        // An older node would route the page through the tree, and so wake the wrong people.
-        if positions[0] >= view.routes.treeCount, let peer = view.peerWithoutImplicitRoutes {
-            throw Unreachable(
-                text:
-                    "no route leads a page to \(Quote.quote(target)), and an implicit one needs AMServer 0.7.0 "
-                    + "on all nodes: upgrade \(peer)")
-        }
     }
 
     /// Ranks a route by its drawbacks for a page, the most serious first. The route with the lowest rank is

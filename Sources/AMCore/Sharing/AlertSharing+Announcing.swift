@@ -5,7 +5,7 @@ import AMText
 /// has not sent. `Announcements` decides whether to wait.
 extension AlertSharing {
     mutating func announce(_ slot: AlertSlot) {
-        let isFollower = makesOffers && rank > 0
+        let isFollower = rank > 0
         if isFollower { announcements.expect(slot, by: now.steady + limits.announcementWait) }
         if isFollower, announcements.waitsForFirstNode {
             entries[slot]?.isQueued = true

@@ -63,7 +63,7 @@ extension AlertSharing {
             origin: OriginTable.own, stamp: stamp, details: hash, times: times, followsResolution: isRestored)
         _ = entry.registers.put(own, origins)
         entry.detailsAt = stamp
-        entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
+        entry.updateMarkAndEnd(origins)
         return entry
     }
 }

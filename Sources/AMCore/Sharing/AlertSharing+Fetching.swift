@@ -36,11 +36,11 @@ extension AlertSharing {
         if isFetching || awaitsGrace { return .running }
         if fetch.hasAllAlerts { return .complete }
         // A node with another configuration becomes a peer only after a handshake.
-        let awaitsHandshake = fetch.servers.contains {
-            !peers.contains($0) && installation?.hasHeard(from: $0) == false
+        let awaitsHandshake = installation.nodes.contains {
+            !peers.contains($0.name) && !installation.hasHeard(from: $0.name)
         }
         if awaitsHandshake { return .running }
-        return !peers.isEmpty && peers.allSatisfy(fetch.finished.contains) ? .complete : .unavailable
+        return peers.isEmpty ? .unavailable : .complete
     }
 
     private mutating func ask(_ name: NodeName, from bucket: Int, isPeerFetching: Bool = false) {

@@ -79,7 +79,7 @@ extension AlertSharing {
     }
 
     private func strangerProblems() -> [ClusterHealth.ClusterProblem] {
-        (installation?.strangers ?? []).map {
+        installation.strangers.map {
             ClusterHealth.ClusterProblem(
                 key: "stranger \($0.name)",
                 sentence: "\($0.name) at \($0.endpoint) belongs to another installation: it shares silences, "

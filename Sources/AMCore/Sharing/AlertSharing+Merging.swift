@@ -117,7 +117,7 @@ extension AlertSharing {
                     entry.pending?.stamp = HybridStamp(wall: wall &+ shift.nanoseconds)
                 }
                 entry.detailsAt = HybridStamp(wall: entry.detailsAt.wall &+ shift.nanoseconds)
-                entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
+                entry.updateMarkAndEnd(origins)
             }
             entries[slot] = entry
         }
@@ -148,7 +148,7 @@ extension AlertSharing {
             if let register = receive(given, origins: numbers) { _ = entry.registers.put(register, origins) }
         }
         entry.detailsAt = stamp(of: details, in: record, entry) ?? entry.detailsAt
-        entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
+        entry.updateMarkAndEnd(origins)
         guard let times = entry.registers.effective(pending: nil, origins)?.times,
             mayBeExpired && !times.isEndedBySender || !times.isResolved(at: decisionTime)
         else { return nil }
@@ -200,13 +200,13 @@ extension AlertSharing {
         entry.endSupersededPost()
         let effective = entry.registers.effective(pending: entry.pending, origins)
         let isAdopted = effective.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
-        entry.updateMarkAndEnd(origins, makesOffers: makesOffers)
+        entry.updateMarkAndEnd(origins)
         // Remove the alert from this node's queue if the cluster's first node has sent (announced) the same
         // new or resolved alert. A record from the first node counts as an announcement if this node was
         // waiting for one. It also counts if the alert had no registers yet (`wasUnknown`), because with very
         // many alerts the wait may end while the alert is still queued.
         let isAnnouncement = isFromFirstNode && (announcements.confirm(slot) || wasUnknown)
-        let isAnnounced = makesOffers && isAnnouncement && entry.isQueued && peersKnowState(of: entry)
+        let isAnnounced = isAnnouncement && entry.isQueued && peersKnowState(of: entry)
         if isAnnounced { (entry.isQueued, entry.isChanged) = (false, false) }
         entries[slot] = entry
         if isAnnounced, let effective {
@@ -257,10 +257,8 @@ extension AlertSharing {
             entry.confirmDetails(at: stamp)
             return false
         }
-        // The details that were posted last win. If the stamps are equal, or the cluster does not use offers,
-        // those of the newest register win.
-        let isDecidedByStamp = makesOffers && stamp != entry.detailsAt
-        guard isDecidedByStamp ? stamp > entry.detailsAt : details == newest else { return false }
+        // The details that were posted last win. If the stamps are equal, those of the newest register win.
+        guard stamp == entry.detailsAt ? details == newest : stamp > entry.detailsAt else { return false }
         entry.adopt(details, postedAt: stamp)
         return true
     }

@@ -87,7 +87,7 @@ extension AlertSharing {
             guard entries[taken: slot].detailsAt < stamp else { return false }
             let hadNewest = entries[taken: slot].hasNewestDetails
             entries[taken: slot].confirmDetails(at: min(stamp, currentStamp))
-            if !hadNewest { entries[taken: slot].updateMarkAndEnd(origins, makesOffers: makesOffers) }
+            if !hadNewest { entries[taken: slot].updateMarkAndEnd(origins) }
             return false
         }
         return entries[taken: slot].detailsAt.wall <= stamp.wall

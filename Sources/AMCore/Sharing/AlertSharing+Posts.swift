@@ -32,8 +32,8 @@ extension AlertSharing {
         entry.updateDetails(details.map { AlertRegister.hash(details: $0) }, postedAt: stamp)
         // Offer a firing alert's details even if they are unchanged here, because different ones may have
         // been posted to a peer since the last update.
-        if makesOffers, !merged.isResolved(at: now.wall) { entry.needsBody = true }
-        if makesOffers, !hadNewest { entry.updateMarkAndEnd(origins, makesOffers: true) }
+        if !merged.isResolved(at: now.wall) { entry.needsBody = true }
+        if !hadNewest { entry.updateMarkAndEnd(origins) }
         // If the alert was resolved before this update began, the update starts a new incident. Record that
         // in the register, because a peer may still have a firing register of the old incident. Merging with
         // that register would otherwise give the new incident the old `startsAt`.
@@ -46,19 +46,18 @@ extension AlertSharing {
         entry.postedAt = SharedAlert.second(of: now.steady)
         entry.refreshes = 0
         let effective = entry.registers.effective(pending: entry.pending, origins)?.times ?? merged
-        if peers.isEmpty { entry.sendPending(origins, makesOffers: makesOffers) }
+        if peers.isEmpty { entry.sendPending(origins) }
         entries[slot] = consume entry
         return effective
     }
 
     /// Schedules sending an update to the peers. It is announced if the alert began or was resolved
-    /// (`isNews`), or has new details while offers are off. Otherwise it is sent when a peer requests the new
-    /// details or needs the new `endsAt`.
+    /// (`isNews`). Otherwise it is sent when a peer requests the new details or needs the new `endsAt`.
     mutating func sendSoon(_ slot: AlertSlot, until end: Timestamp, isNews: Bool, hasNewDetails: Bool = false)
     {
         guard !peers.isEmpty else { return }
-        if makesOffers, !isNews, hasNewDetails || end > now.wall { offerSoon(slot) }
-        sendRefresh(slot, until: end, isNews: isNews || hasNewDetails && !makesOffers)
+        if !isNews, hasNewDetails || end > now.wall { offerSoon(slot) }
+        sendRefresh(slot, until: end, isNews: isNews)
     }
 
     /// Sends this node's version of an alert: as an announcement if `isNews`, otherwise before the `endsAt`
@@ -75,7 +74,7 @@ extension AlertSharing {
     /// a peer that joins later gets it when the two nodes compare their alerts.
     mutating func queue(_ slot: AlertSlot, asNews isNews: Bool) {
         guard entries[slot] != nil else { return }
-        if peers.isEmpty { return entries[taken: slot].sendPending(origins, makesOffers: makesOffers) }
+        if peers.isEmpty { return entries[taken: slot].sendPending(origins) }
         if isNews { entries[taken: slot].isChanged = true }
         guard !entries[taken: slot].isQueued else { return }
         entries[taken: slot].isQueued = true
@@ -102,7 +101,7 @@ extension AlertSharing {
         // If the details are new, the first node waits too, so that the sender has time to post them to the
         // peers. A refresh contains the hash of the details. So a peer that got the refresh first would find
         // its own details outdated, and fetch the new ones needlessly.
-        let waitsForSender = makesOffers && entries[taken: slot].hasUnsharedDetails
+        let waitsForSender = entries[taken: slot].hasUnsharedDetails
         let stagger = limits.delayPerRank * (waitsForSender ? rank + 1 : rank)
         // If the refresh is already overdue when the update arrives, count the stagger from now. Otherwise
         // all nodes that got the update would send at once.

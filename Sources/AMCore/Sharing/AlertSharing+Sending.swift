@@ -29,7 +29,7 @@ extension AlertSharing {
             guard entries[slot]?.isWithheld == false, var entry = entries[slot].take() else {
                 continue
             }
-            let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
+            let hasBody = entry.needsBody && entry.isChanged
             let mustWaitForDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
             // There is something to send if this node has an unsent update (`pending`). There is also if the
             // update's times were sent earlier, but its labels and details are due now.
@@ -41,7 +41,7 @@ extension AlertSharing {
                 entry.isChanged = false
             }
             if isWanted, !entry.isQueued {
-                entry.sendPending(origins, makesOffers: makesOffers)
+                entry.sendPending(origins)
                 let registers = entry.registersToAnnounce(withBody: hasBody)
                 let body = hasBody ? reader.body(of: slot) : nil
                 if mustWaitForDisk {
@@ -86,7 +86,7 @@ extension AlertSharing {
     var plainHeader: PeerMessage {
         var message = PeerMessage(from: own)
         message.configuration = configuration
-        message.installation = installation?.id ?? 0
+        message.installation = installation.id
         message.wall = time.ownWall
         message.isLeaving = shutdown != nil
         return message

@@ -18,7 +18,7 @@ import AMText
 struct AlertSharing: Sendable {
     let own: NodeName
     let limits: SharingLimits
-    /// The hash of this node's configuration file, or 0 if unknown.
+    /// The hash of this node's configuration file.
     var configuration: UInt64
     /// The current time. If this node's wall clock disagrees with those of the other nodes, it is corrected.
     var now: Now
@@ -32,14 +32,11 @@ struct AlertSharing: Sendable {
     var lacksEntries = false
     var restored = SlotSet()
     /// Separates the nodes of this deployment from foreign nodes that joined by accident and get no alerts.
-    /// Nil if alerts are shared with every node.
-    var installation: Installation?
+    var installation: Installation
     /// The other live AMServer nodes of this installation that share alerts, sorted.
     private(set) var peers: [NodeName] = []
     /// The number of `peers` whose names sort before this node's name. The cluster's first node has rank 0.
     private(set) var rank: Int64 = 0
-    /// Whether this node and all peers support offers. Otherwise new details are sent at once.
-    private(set) var makesOffers = true
     /// When a peer was last missing, or nil if none ever was.
     var peerMissingAt: SteadyTime?
     /// The alerts that were resolved long before the `endsAt` that their sender had given.
@@ -95,14 +92,17 @@ struct AlertSharing: Sendable {
     /// The actions collected so far, which `handle` will return.
     var actions: [SharingAction] = []
 
-    init(own: NodeName, limits: SharingLimits, configuration: UInt64, at now: Now) {
+    init(own: NodeName, _ options: EngineOptions, configuration: UInt64, at now: Now) {
         self.own = own
-        self.limits = limits
+        limits = options.limits.sharing
         self.configuration = configuration
         self.now = now
         clock = HybridClock(reach: limits.clockReach)
         time = ClusterTime(tolerance: limits.clockTolerance)
         origins = OriginTable(own: own)
+        installation = Installation(options, at: now.wall)
+        graceTransfer = GraceTransfer(options, at: now.steady)
+        fetch = InitialFetch(at: now.wall)
         heartbeatAt = now.steady + limits.heartbeat
     }
 
@@ -122,20 +122,17 @@ struct AlertSharing: Sendable {
         _ input: SharingInput, _ reader: AlertReader, using random: inout SeededRandom
     ) -> [SharingAction] {
         switch input {
-        case .peers(let nodes, let members, let makesOffers):
+        case .peers(let nodes, let members):
             reviewCoverage()
             coverage.members = members
-            installation?.nodes = nodes
-            fetch?.servers = nodes.filter(\.servesFetches).map(\.name)
-            if installation == nil { setPeers(nodes.map(\.name), reader, using: &random) }
+            installation.nodes = nodes
             reviewInstallation(reader, using: &random)
-            setMakesOffers(makesOffers)
         case .listed(let endpoints):
-            installation?.listed = Set(endpoints)
+            installation.listed = Set(endpoints)
             reviewInstallation(reader, using: &random)
         case .message(let message, let isLate):
-            if installation?.recordMessage(message) == true { reviewInstallation(reader, using: &random) }
-            guard installation?.isOwn(message.installation) != false else { break }
+            if installation.recordMessage(message) { reviewInstallation(reader, using: &random) }
+            guard installation.isOwn(message.installation) else { break }
             completeEntries(reader)
             mergeAndReply(message, reader, isLate: isLate)
         case .compare: compareWithAnyPeer(using: &random)
@@ -155,7 +152,7 @@ struct AlertSharing: Sendable {
             if heartbeatAt <= now.steady {
                 heartbeatAt = now.steady + limits.heartbeat
                 reviewCoverage()
-                installation?.beginRound()
+                installation.beginRound()
                 reviewInstallation(reader, using: &random)
                 sendHeartbeat(using: &random)
                 resendLost(reader)
@@ -221,7 +218,7 @@ struct AlertSharing: Sendable {
     func isSilent(_ peer: PeerKnowledge) -> Bool { now.steady - peer.receivedAt > limits.unreachableAfter }
 
     private mutating func reviewInstallation(_ reader: AlertReader, using random: inout SeededRandom) {
-        guard let (names, greetings) = installation?.review(configuration: configuration) else { return }
+        let (names, greetings) = installation.review(configuration: configuration)
         for (name, greeting) in greetings {
             var message = header()
             message.greeting = greeting
@@ -263,18 +260,6 @@ struct AlertSharing: Sendable {
         if 2 * fresh.count >= live.count, let chosen = fresh.randomElement(using: &random) {
             scheduleComparison(with: chosen, steps: limits.steps)
         }
-    }
-
-    /// Switches offers on or off. When they are off, all unsent details are queued, because a peer without
-    /// support for offers expects them at once. The hashes for comparisons depend on the mode, so they are
-    /// recomputed.
-    private mutating func setMakesOffers(_ makesOffers: Bool) {
-        if makesOffers != self.makesOffers {
-            self.makesOffers = makesOffers
-            for slot in entries.indices { entries[slot]?.updateMarkAndEnd(origins, makesOffers: makesOffers) }
-            if !makesOffers { queueDetails(of: Array(entries.indices)) }
-        }
-        if !makesOffers { _ = offers.takeAll(unknownTo: peers) }
     }
 
     /// Forgets the peer that was heard from least recently among the lost ones, if too many are remembered.

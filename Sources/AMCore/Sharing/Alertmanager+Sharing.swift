@@ -10,7 +10,7 @@ extension Alertmanager {
                 input, AlertReader(alerts: tables.alerts, labels: tables.labels.texts), using: &randomSource)
         else { return }
         now = sharing?.now ?? now
-        if let id = sharing?.installation?.takeUnstoredID() { out.installation = id }
+        if let id = sharing?.installation.takeUnstoredID() { out.installation = id }
         if let rule = sharing?.endRule { tables.endRule = rule }
         runThroughWorkList(actions.map(FeatureAction.sharing))
     }
@@ -24,12 +24,11 @@ extension Alertmanager {
     mutating func applySharingAction(_ action: SharingAction) {
         switch action {
         case .send(let message, let names, let ticket):
-            let withDifferences = cluster?.allSupportOffers(names) == true
-            let data = message.encoded(withDifferences: withDifferences)
+            let data = message.encoded()
             // A *compact* message is sent uncompressed, because it is mostly hashes and deltas, which do not
             // compress. But a digest (the hash sums by which nodes compare alerts) is mostly zeros if there
             // are few alerts, so a message with such a digest is not compact.
-            let isCompact = withDifferences && 2 * message.digest.count { $0 == 0 } <= message.digest.count
+            let isCompact = 2 * message.digest.count { $0 == 0 } <= message.digest.count
             pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact, ticket: ticket))
         case .sendWhenWritten(let batch): pending.add(.share(batch))
         case .fetched(let progress): pass(.fetched(progress))
@@ -58,7 +57,6 @@ extension Alertmanager {
             // Just after a standstill, a message may have waited in the socket for a long time. `isLate`
             // prevents its timestamp from being used to estimate the peer's clock.
             share(.message(message, isLate: cluster?.catchUp != nil))
-            if !hasClusterState, message.steps > 0 || message.graceChunk != nil { pass(.comparedAlerts) }
         } catch {
             guard sharing?.lastDecodingError != error else { return }
             sharing?.lastDecodingError = error

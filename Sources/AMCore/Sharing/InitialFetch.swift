@@ -9,13 +9,11 @@ import AMText
 /// then continues with the other peers.
 struct InitialFetch: Sendable {
     enum Progress: Sendable, Equatable {
-        /// No peer supports a fetch, or only peers that lack alerts themselves.
+        /// There is no peer to fetch from.
         case unavailable
         case running, complete
     }
 
-    /// The live nodes that support a fetch, including those of other installations. Sorted.
-    var servers: [NodeName] = []
     /// The progress that the cluster knows.
     var reported: Progress = .unavailable
     /// When to send a digest to a peer, or nil if there is none to ask.
@@ -35,7 +33,7 @@ struct InitialFetch: Sendable {
 
     /// The peers that can still be asked.
     func candidates(among peers: [NodeName]) -> [NodeName] {
-        hasAllAlerts ? [] : servers.filter { peers.contains($0) && !finished.contains($0) }
+        hasAllAlerts ? [] : peers.filter { !finished.contains($0) }
     }
 
     /// The candidates that were asked least often.

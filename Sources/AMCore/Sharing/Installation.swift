@@ -14,18 +14,13 @@ struct Installation: Sendable {
     struct Node: Sendable {
         var name: NodeName
         var endpoint: Endpoint
-        /// The hash of the configuration that the node started with, or 0 if it runs a version before 0.4.0,
-        /// which shares alerts with every node.
+        /// The hash of the configuration that the node started with.
         var configuration: UInt64
-        /// Whether it supports an `InitialFetch`.
-        var servesFetches: Bool
     }
 
     /// What the last messages of a node have said.
     private struct Claim: Sendable {
         var id: UInt64
-        /// The time of its first message, by its own clock.
-        var firstSentAt: Timestamp
         var configuration: UInt64 = 0
         /// The node's handshake message, until this node has responded to it.
         var greeting: PeerMessage.Greeting?
@@ -46,10 +41,7 @@ struct Installation: Sendable {
     private let startedAt: Timestamp
     private let maxNodes: Int
 
-    /// Returns nil if the hash of the configuration is unknown (0). All nodes are then assumed to belong
-    /// together.
-    init?(_ options: EngineOptions, configuration: UInt64, at now: Timestamp) {
-        guard configuration != 0 else { return nil }
+    init(_ options: EngineOptions, at now: Timestamp) {
         id = options.installation ?? UInt64(max(1, (now - Timestamp.epoch).nanoseconds))
         (storedID, startedAt, maxNodes) = (options.installation, now, options.limits.sharing.peers)
     }
@@ -60,9 +52,8 @@ struct Installation: Sendable {
     /// Whether a node has sent a message, so that it is known to which installation it belongs.
     func hasHeard(from name: NodeName) -> Bool { claims[name] != nil }
 
-    /// Whether an ID belongs to this installation. 0 does, because nodes that share with every node send it:
-    /// all before 0.4.0, and up to 0.9.0 those with a cluster label.
-    func isOwn(_ other: UInt64) -> Bool { other == id || other == 0 || formerIDs.contains(other) }
+    /// Whether an ID belongs to this installation.
+    func isOwn(_ other: UInt64) -> Bool { other == id || formerIDs.contains(other) }
 
     /// Returns the ID if it must be written to disk. A node that has always been alone stores none.
     mutating func takeUnstoredID() -> UInt64? {
@@ -73,7 +64,7 @@ struct Installation: Sendable {
     mutating func recordMessage(_ message: PeerMessage) -> Bool {
         let isNew = claims[message.from]?.id != message.installation
         if isNew, claims.count < maxNodes {
-            claims[message.from] = Claim(id: message.installation, firstSentAt: message.wall)
+            claims[message.from] = Claim(id: message.installation)
             greeted.remove(message.from)
         }
         claims[message.from]?.configuration = message.configuration
@@ -101,7 +92,7 @@ struct Installation: Sendable {
         var greetings: [(NodeName, PeerMessage.Greeting)] = []
         for node in nodes {
             let claim = claims[node.name]
-            guard claim.map({ isOwn($0.id) }) ?? [0, configuration].contains(node.configuration) else {
+            guard claim.map({ isOwn($0.id) }) ?? (node.configuration == configuration) else {
                 if greeted.insert(node.name).inserted {
                     greetings.append((node.name, .running(since: startedAt)))
                 }
@@ -123,11 +114,8 @@ struct Installation: Sendable {
     private func isInvited(_ name: NodeName, _ claim: Claim) -> Bool {
         let isListed = nodes.contains { $0.name == name && listed.contains($0.endpoint) }
         return switch claim.greeting {
-        case .accepts(let accepted): accepted != 0 && isOwn(accepted)
+        case .accepts(let accepted): isOwn(accepted)
         case .running(let since): isListed && since <= startedAt
-        // Older peers (AMServer 0.4.0) do not send their start time. If the first message of such a peer came
-        // right after this node's startup, assume that the peer was already running.
-        case .undated(let listsYou): isListed && (listsYou || claim.firstSentAt <= startedAt + .seconds(10))
         case nil: false
         }
     }

@@ -97,7 +97,6 @@ extension PeerMessage {
         case (16, .varint(let number)): repliedNumber = number
         case (17, .bytes(let inner)): accepted = Self.numbers(inner).map { Fingerprint(rawValue: $0) }
         case (18, .varint(let number)): installation = number
-        case (19, .varint(let number)): greeting = .undated(listsYou: number != 0)
         case (20, .bytes): greeting = .running(since: try field.timestamp() ?? .epoch)
         case (21, .varint(let number)): greeting = .accepts(number)
         case (22, .varint(let number)): graceRequest = UInt32(clamping: number)

@@ -6,10 +6,9 @@ extension PeerMessage {
     /// The format version that this version writes. Later versions may add fields, which this one skips.
     static let version: UInt64 = 1
 
-    /// Encodes the message. With `withDifferences`, alerts are delta-encoded, which only nodes with
-    /// `PeerMetadata.knowsOffers` can read.
+    /// Encodes the message. Similar alerts are delta-encoded.
     /// Source: docs/internals/cluster-protocol.md, "Between AMServer nodes".
-    package func encoded(withDifferences: Bool) -> [UInt8] {
+    package func encoded() -> [UInt8] {
         var out = ProtobufWriter()
         out.uint(1, Self.version)
         out.bytes(2, from.bytes)
@@ -22,7 +21,7 @@ extension PeerMessage {
             }
         }
         for name in names { out.bytes(6, name.bytes, .always) }
-        var differences = withDifferences ? BodyDifferences() : nil
+        var differences = BodyDifferences()
         for record in records { out.message(7) { Self.write(record, &differences, to: &$0) } }
         out.bytes(8, Self.bytes(digest))
         out.packed(9, markedBuckets.map { UInt64($0) })
@@ -43,7 +42,6 @@ extension PeerMessage {
         out.bytes(17, Self.bytes(accepted.map { $0.rawValue }))
         out.uint(18, installation)
         switch greeting {
-        case .undated(let listsYou): out.uint(19, listsYou ? 1 : 0, .always)
         case .running(let since): out.timestamp(20, since)
         case .accepts(let id): out.uint(21, id, .always)
         case nil: break
@@ -72,9 +70,9 @@ extension PeerMessage {
     }
 
     private static func write(
-        _ record: Record, _ differences: inout BodyDifferences?, to out: inout ProtobufWriter
+        _ record: Record, _ differences: inout BodyDifferences, to out: inout ProtobufWriter
     ) {
-        if let body = record.body, let difference = differences?.difference(of: body.bytes) {
+        if let body = record.body, let difference = differences.difference(of: body.bytes) {
             out.uint(4, UInt64(difference.number))
             out.bytes(5, difference.bytes)
         } else if let body = record.body {

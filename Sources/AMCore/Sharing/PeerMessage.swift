@@ -118,9 +118,6 @@ package struct PeerMessage: Sendable, Hashable {
     package enum Greeting: Sendable, Hashable {
         /// The sender has run since this time.
         case running(since: Timestamp)
-        /// Sent by older peers (AMServer 0.4.0), which do not report their start time. `listsYou` says
-        /// whether the sender's `--cluster.peer` names the recipient.
-        case undated(listsYou: Bool)
         /// The sender accepts the installation with this ID as its own.
         case accepts(UInt64)
     }

@@ -80,26 +80,24 @@ struct SharedAlert: Sendable {
 
     /// Recomputes `mark` and `sharedEndsAt` from `registers`, unless the alert is withheld.
     ///
-    /// The mark includes a hash of the details. With offers, a node often has newer details that no peer
+    /// The mark includes a hash of the details. A node often has newer details that no peer
     /// needs, and these must not make the marks differ. So the mark uses the details hash of the newest
     /// register. But if this node's details are older than that register, the mark uses their hash, so that a
     /// comparison finds the outdated details.
-    /// - Parameter makesOffers: Whether new details are sent only when a peer requests them. If false, the
-    ///   mark always uses the hash of this node's details.
-    mutating func updateMarkAndEnd(_ origins: borrowing OriginTable, makesOffers: Bool) {
+    mutating func updateMarkAndEnd(_ origins: borrowing OriginTable) {
         guard !isWithheld else { return }
         let shared = registers.effective(pending: nil, origins)
-        let shown = makesOffers && hasNewestDetails ? shared?.details : nil
+        let shown = hasNewestDetails ? shared?.details : nil
         mark = registers.mark(fingerprint, details: shown ?? details, origins)
         sharedEndsAt = shared?.times.endsAt ?? .zero
     }
 
     /// Moves this node's unsent register from `pending` to `registers`. The caller does the actual sending.
-    mutating func sendPending(_ origins: borrowing OriginTable, makesOffers: Bool) {
+    mutating func sendPending(_ origins: borrowing OriginTable) {
         guard let own = pending else { return }
         pending = nil
         _ = registers.put(own, origins)
-        updateMarkAndEnd(origins, makesOffers: makesOffers)
+        updateMarkAndEnd(origins)
     }
 
     /// The registers with which this node sends its own update. If the record has a body (labels and details),

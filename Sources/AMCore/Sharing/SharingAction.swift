@@ -6,9 +6,7 @@ enum SharingInput: Sendable {
     /// The other live AMServer nodes that share alerts.
     /// - nodes: sorted by name.
     /// - members: all other live members except shadows, whether they share alerts or not.
-    /// - makesOffers: whether this node and all `nodes` support offers, which send only the hash of an
-    ///   alert's new annotations.
-    case peers([Installation.Node], members: [NodeName], makesOffers: Bool)
+    case peers([Installation.Node], members: [NodeName])
     /// The current addresses of the configured peers, without this node's address.
     case listed([Endpoint])
     /// A message of another AMServer node.

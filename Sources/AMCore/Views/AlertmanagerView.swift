@@ -46,8 +46,6 @@ package final class AlertmanagerView: Sendable {
     package let hasClusterState: Bool
     /// Whether the node is in a cluster, and yet no other node gets the alerts that are posted to it.
     package let keepsAlertsToItself: Bool
-    /// The address of a node that is older than 0.7.0 and would get this node's manual pages, or nil if there is none.
-    let peerWithoutImplicitRoutes: String?
     /// Nil if the node is not a shadow.
     package let shadow: ShadowView?
 
@@ -92,10 +90,6 @@ package final class AlertmanagerView: Sendable {
         keepsAlertsToItself =
             cluster != nil
             && (engine.sharing == nil || hasOtherNodes && engine.sharing?.peers.isEmpty == true)
-        let older = engine.cluster?.metadata.first {
-            $0.peerMetadata.sharesAlerts && !$0.peerMetadata.hasImplicitRoutes
-        }
-        peerWithoutImplicitRoutes = keepsAlertsToItself ? nil : older.map { "\($0.endpoint)" }
         shadow = engine.shadow?.view
     }
 

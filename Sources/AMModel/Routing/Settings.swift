@@ -16,8 +16,7 @@ package struct Settings: Sendable {
     /// The keys that sign links and buttons, or nil if there are none. They are loaded with the
     /// configuration.
     package var ackKeys: AckKeys?
-    /// A hash of the file's content, which lets the nodes of a cluster detect that their files differ. 0 if
-    /// unknown.
+    /// A hash of the file's content, which lets the nodes of a cluster detect that their files differ.
     package var contentHash: UInt64 = 0
     /// The share of flushes whose spans are recorded, or nil if tracing is off.
     package var tracedFraction: Double?

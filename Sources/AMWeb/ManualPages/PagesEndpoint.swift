@@ -130,10 +130,6 @@ enum PagesEndpoint {
         guard context.view.routes.implicit.hasTarget(target) else {
             return .respond(rejection(of: target, context.view.settings))
         }
-        do throws(PageRoute.Unreachable) {
-            return act(try PageRoute(to: target, pageID: pageID, in: context.view, at: context.now.wall))
-        } catch {
-            return .respond(Responses.problem(409, error.text))
-        }
+        return act(PageRoute(to: target, pageID: pageID, in: context.view, at: context.now.wall))
     }
 }

@@ -57,21 +57,7 @@ import Testing
         #expect(node.resumes == [3])
     }
 
-    @Test func `with an older peer a node waits for a second without a step after it has joined`() {
-        var node = HandDrivenCluster(names: 1)
-        node.find([1])
-        node.handle(.comparedAlerts)
-        node.run(to: 2)
-        node.respond(1, metadata: "amserver/1 alerts")
-        for second in [2.75, 3.5] {
-            node.run(to: second)
-            node.handle(.comparedAlerts)
-        }
-        node.run(to: 6)
-        #expect(node.readyAt == 4.5)
-    }
-
-    @Test func `an older peer gets a second to send alerts when no other peer is left to fetch from`() {
+    @Test func `a node waits a second for alerts when no peer is left to fetch from`() {
         var node = HandDrivenCluster(names: 1)
         node.find([1])
         node.respond(1, metadata: "amserver/1 alerts")

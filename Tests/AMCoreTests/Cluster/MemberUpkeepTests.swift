@@ -167,12 +167,9 @@ import Testing
 
     // MARK: Metadata
 
-    @Test(arguments: [
-        (true, true, "amserver/1 alerts offers pages fetches"), (true, false, "amserver/1 alerts pages"),
-        (false, true, "amserver/1"),
-    ])
-    func `the metadata names what a node supports`(sharesAlerts: Bool, knowsOffers: Bool, text: String) {
-        let metadata = PeerMetadata(sharesAlerts: sharesAlerts, knowsOffers: knowsOffers)
+    @Test(arguments: [(true, "amserver/1 alerts offers pages fetches #7"), (false, "amserver/1 #7")])
+    func `the metadata has all the words that the previous release reads`(sharesAlerts: Bool, text: String) {
+        let metadata = PeerMetadata(sharesAlerts: sharesAlerts, configuration: 7)
         #expect(metadata.bytes == Array(text.utf8) && PeerMetadata(Array(text.utf8)) == metadata)
     }
 }

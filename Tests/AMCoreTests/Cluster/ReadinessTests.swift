@@ -41,13 +41,12 @@ import Testing
     }
 
     /// The node `a`, at second 20, with 40 alerts that take four steps of a comparison.
-    private static func withManyAlerts(change: (inout EngineOptions) -> Void = { _ in }) -> ClusterScene {
+    private static func withManyAlerts() -> ClusterScene {
         var scene = ClusterScene(.simple(wait: 500))
         scene.settings.contentHash = 1
         scene.add(peers: []) {
             $0.cluster?.sharesAlerts = true
             $0.limits.sharing.marksPerStep = 10
-            change(&$0)
         }
         for number in 0..<40 { scene.post(["alertname": "A\(number)"], until: 1000, to: [0]) }
         scene.run(to: 20)
@@ -96,13 +95,6 @@ import Testing
         }
         #expect(Self.awaitReady(&scene) == 20)
         #expect(scene.nodes[1].value.view().alertCount < 40)
-    }
-
-    @Test func `with an older peer a node is ready a second after the last step`() {
-        var scene = Self.withManyAlerts { $0.cluster?.knowsOffers = false }
-        scene.add(peers: [0]) { $0.cluster?.sharesAlerts = true }
-        #expect(Self.awaitReady(&scene) == 21)
-        #expect(scene.nodes[1].value.view().alertCount == 40 && Self.warnings(scene) == [0, 0])
     }
 
     @Test func `nodes without alerts, and nodes that restart together, are ready within a second`() {

@@ -106,7 +106,7 @@ enum SharedStateKind: CaseIterable {
 
     private static func page(_ scene: inout ClusterScene, _ node: Int) throws {
         let sender = PageSender(identity: "user:support")
-        let route = try PageRoute(
+        let route = PageRoute(
             to: "rota", pageID: sender.pageID(forRequest: "1"), in: scene.nodes[node].value.view(),
             at: scene.wall(scene.seconds))
         let page = PageRequest(labels: route.labels, summary: "Help", link: "", by: sender, named: "support")

@@ -8,19 +8,19 @@ import Testing
 extension EngineScene {
     fileprivate func pageRoute(
         _ requestID: String, to target: String = "rota", by identity: String = "user:support"
-    ) throws -> PageRoute {
+    ) -> PageRoute {
         let id = PageSender(identity: identity).pageID(forRequest: requestID)
-        return try PageRoute(to: target, pageID: id, in: value.view(), at: now.wall)
+        return PageRoute(to: target, pageID: id, in: value.view(), at: now.wall)
     }
 
     @discardableResult
     fileprivate mutating func page(
         _ requestID: String, to target: String = "rota", by identity: String = "user:support",
         at second: Double
-    ) throws -> Reply? {
+    ) -> Reply? {
         advance(to: second)
         let page = PageRequest(
-            labels: try pageRoute(requestID, to: target, by: identity).labels, summary: "Help", link: "",
+            labels: pageRoute(requestID, to: target, by: identity).labels, summary: "Help", link: "",
             by: PageSender(identity: identity), named: identity)
         let id = request()
         turn([.page(page, id)])
@@ -65,9 +65,9 @@ struct ManualPageTests {
 
     @Test func `a page escalates, and a second one notifies while the first is acknowledged`() throws {
         var scene = EngineScene(try Self.settings())
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         scene.acknowledge("ManualPage", 70...1_000)
-        try scene.page("2", at: 80)
+        scene.page("2", at: 80)
         let sent = scene.pages(until: 170, after: -1).map {
             $0.split(separator: " ").prefix(2).joined(separator: " ")
         }
@@ -77,12 +77,12 @@ struct ManualPageTests {
     @Test(arguments: [1, 3_600, 80_000] as [Double], [false, true])
     func `a retry neither extends a page nor raises a resolved one`(delay: Double, isResolved: Bool) throws {
         var scene = EngineScene(try Self.settings())
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         if isResolved { scene.resolvePages(at: 20) }
         let before = scene.storedPages.map(\.alert.times.endsAt)
         scene.advance(to: 20 + min(delay, 3_600))
         scene.restart(after: 20 + delay - scene.seconds)
-        #expect(try scene.page("1", at: 20 + delay) == .done)
+        #expect(scene.page("1", at: 20 + delay) == .done)
         #expect(scene.storedPages.map(\.alert.times.endsAt) == before)
     }
 
@@ -90,12 +90,12 @@ struct ManualPageTests {
         throws
     {
         var scene = EngineScene(try Self.settings())
-        for number in 0..<ManualPage.maxPerWindow { try scene.page("\(number)", at: Double(number)) }
+        for number in 0..<ManualPage.maxPerWindow { scene.page("\(number)", at: Double(number)) }
         scene.resolvePages(at: 30)
         let rejection = "too many pages: the limit for one sender is 20 in 10m; try again in 1m1s"
-        #expect(try scene.page("late", at: 540) == .refused(rejection))
-        #expect(try scene.page("late", by: "token:support", at: 540) == .done)
-        #expect(try scene.page("late", at: 601) == .done)
+        #expect(scene.page("late", at: 540) == .refused(rejection))
+        #expect(scene.page("late", by: "token:support", at: 540) == .done)
+        #expect(scene.page("late", at: 601) == .done)
     }
 
     @Test func `a page inhibits nothing, also after a restart or a reload, unlike an alert of its name`()
@@ -103,7 +103,7 @@ struct ManualPageTests {
     {
         var scene = EngineScene(try Self.settings(inhibiting: "alertname=Slow"))
         scene.fire("Slow", at: 0)
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         #expect(!scene.isInhibited("Slow"))
         scene.restart()
         #expect(!scene.isInhibited("Slow"))
@@ -128,8 +128,8 @@ struct ManualPageTests {
                 [Label("alertname", "Down"), Label("severity", "critical"), Label("team", team)].filter {
                     !$0.value.isEmpty
                 }))
-        let preview = PagePreview(try scene.pageRoute("1"), in: scene.value.view(), at: scene.now.wall)
-        try scene.page("1", at: 0)
+        let preview = PagePreview(scene.pageRoute("1"), in: scene.value.view(), at: scene.now.wall)
+        scene.page("1", at: 0)
         #expect(scene.isInhibited("ManualPage") == isInhibited)
         #expect(preview.pages.isEmpty == isInhibited)
         #expect(preview.obstacles.isEmpty != isInhibited)
@@ -144,7 +144,7 @@ struct ManualPageTests {
                 target: try Self.matchers("alertname=~.+"), equal: [])
         ]
         var scene = EngineScene(settings, firing: "Maintenance", "Slow")
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         #expect(scene.isInhibited("Slow") && !scene.isInhibited("ManualPage"))
     }
 
@@ -160,8 +160,8 @@ struct ManualPageTests {
         }
         var scene = EngineScene(settings)
         scene.post(["alertname": "A", "severity": "critical"])
-        try scene.page("1", at: 20)
-        try scene.page("2", at: 21)
+        scene.page("1", at: 20)
+        scene.page("2", at: 21)
         scene.advance(to: 30)
         scene.restart()
         let expected = ["20 all", "20 one", "21 all", "21 one"].map { $0 + " +ManualPage first notification" }
@@ -184,17 +184,17 @@ struct ManualPageTests {
         var scene = EngineScene(try Self.settings())
         var draft = SilenceDraft("", 0...1_000)
         draft.matchers = try Self.matchers(text).map { .init(name: $0.name, value: $0.value, op: $0.op) }
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         scene.set(draft, at: 20)
-        let preview = PagePreview(try scene.pageRoute("2"), in: scene.value.view(), at: scene.now.wall)
-        try scene.page("2", at: 30)
+        let preview = PagePreview(scene.pageRoute("2"), in: scene.value.view(), at: scene.now.wall)
+        scene.page("2", at: 30)
         #expect(scene.pages(until: 60).count == (mutes ? 0 : 2))
         #expect(preview.obstacles.isEmpty != mutes)
     }
 
     @Test func `an acknowledgement by borrowed labels holds a page until it becomes a silence`() throws {
         var scene = EngineScene(try Self.settings())
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         var draft = SilenceDraft("", 20...1_000, SilenceDraft.acknowledging)
         draft.matchers = [.init(name: "severity", value: "critical", op: .equal)]
         draft.id = scene.set(draft, at: 20)
@@ -211,7 +211,7 @@ struct ManualPageTests {
         var settings = try Self.settings()
         settings.stepsByReceiver = ["backup": [.to("all", after: 70)]]
         var scene = EngineScene(settings)
-        try scene.page("1", to: target, at: 20)
+        scene.page("1", to: target, at: 20)
         scene.advance(to: 30)
         scene.restart()
         settings.route.children = [Route(receiver: "team")]
@@ -225,8 +225,8 @@ struct ManualPageTests {
     func `no notification is promised after the end of a page`(mutedUntil: Int64, count: Int) throws {
         var scene = EngineScene(try Self.settings())
         scene.set(SilenceDraft("ManualPage", 0...mutedUntil), at: 0)
-        let preview = PagePreview(try scene.pageRoute("1"), in: scene.value.view(), at: scene.now.wall)
-        try scene.page("1", at: 0)
+        let preview = PagePreview(scene.pageRoute("1"), in: scene.value.view(), at: scene.now.wall)
+        scene.page("1", at: 0)
         let status = PageStatus(scene.storedPages[0], in: scene.value.view(), at: scene.now.wall)
         #expect(
             [preview.pages.count, status.pages.count, scene.forecast.pages.count] == [count, count, count])
@@ -239,7 +239,7 @@ struct ManualPageTests {
                 name: "prometheus", matchers: try Self.matchers("severity=critical"), timeout: .seconds(200))
         ]
         var scene = EngineScene(settings)
-        try scene.page("1", at: 150)
+        scene.page("1", at: 150)
         #expect(scene.pages(until: 300).contains { $0.contains("+HeartbeatMissing") })
     }
 
@@ -253,7 +253,7 @@ struct ManualPageTests {
         var settings = try Self.settings()
         settings.route.groupInterval = .hours(1)
         var scene = EngineScene(settings, options: options)
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         if let downtime {
             scene.advance(to: downtime.lowerBound)
             scene.restart(after: downtime.upperBound - downtime.lowerBound)
@@ -274,7 +274,7 @@ struct ManualPageTests {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
         (options.totalAlertLimit, options.perAlertnameLimit) = (1, 1)
         var scene = EngineScene(try Self.settings(), options: options)
-        for id in ["1", "2"] { try scene.page(id, at: 0) }
+        for id in ["1", "2"] { scene.page(id, at: 0) }
         #expect(scene.notifications.count == 2)
     }
 
@@ -286,14 +286,14 @@ struct ManualPageTests {
                 endsAt: scene.wall(0))
         }
         scene.turn([.alerts(AlertBatch(alerts: others, now: scene.now.wall), scene.request())])
-        #expect(try scene.page("1", at: 0) == .done)
+        #expect(scene.page("1", at: 0) == .done)
         let rejection = "too many pages: all senders together have sent 10000 within a day"
-        #expect(try scene.page("2", at: 0) == .refused(rejection))
+        #expect(scene.page("2", at: 0) == .refused(rejection))
     }
 
     @Test func `a resolved page is forgotten after a day`() throws {
         var scene = EngineScene(try Self.settings())
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         scene.resolvePages(at: 20)
         scene.advance(to: 200)
         scene.restart(after: Self.day)
@@ -316,29 +316,9 @@ struct ManualPageTests {
             try EngineScene(Self.settings()).pageRoute("1", to: "backup").labels["severity"] == "critical")
     }
 
-    /// `one` is on call, and has a route that is always muted.
-    @Test func `no page takes an implicit route while a peer is too old to know it`() throws {
-        var settings = try Self.settings()
-        var muted = Route(receiver: "one")
-        (muted.matchers, muted.muteTimeIntervals) = (try Self.matchers("owner=me"), ["always"])
-        settings.route.children = [muted]
-        settings.timeIntervals = [NamedTimeInterval(name: "always", elements: [TimeInterval()])]
-        var scene = ClusterScene(settings, count: 1) { $1.cluster?.sharesAlerts = true }
-        let peer = ClusterScene.endpoint(1)
-        let alive = Alive(
-            incarnation: 1, node: NodeName("old"), address: peer.address, port: peer.port,
-            metadata: Array("amserver/1 alerts".utf8), versions: [1, 5, 2, 0, 0, 0])
-        scene.turn(0, [.gossip(.datagram(from: peer, Message.alive(alive).encoded(.v2)))])
-        let (view, now) = (scene.nodes[0].value.view(), scene.wall(0))
-        let reached = ["rota", "one", "two", "backup"].filter {
-            (try? PageRoute(to: $0, pageID: "1", in: view, at: now)) != nil
-        }
-        #expect(reached == ["rota", "one"])
-    }
-
     @Test func `the sender sees only the receivers that have got the page`() throws {
         var scene = EngineScene(try Self.settings())
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         let status = PageStatus(scene.storedPages[0], in: scene.value.view(), at: scene.now.wall)
         #expect(status.deliveries.map(\.integration.receiver) == ["one"])
     }
@@ -361,8 +341,8 @@ struct ManualPageTests {
             scene.set(draft, at: 0)
         }
         scene.advance(to: 130)
-        let preview = PagePreview(try scene.pageRoute("1"), in: scene.value.view(), at: scene.now.wall)
-        try scene.page("1", at: 130)
+        let preview = PagePreview(scene.pageRoute("1"), in: scene.value.view(), at: scene.now.wall)
+        scene.page("1", at: 130)
         scene.advance(to: 1_000)
         var listed = Set<String>()
         let sent = scene.notifications.filter {
@@ -383,7 +363,7 @@ struct ManualPageTests {
     ])
     func `the sender sees what the person who acknowledged wrote`(comment: String, shown: String) throws {
         var scene = EngineScene(try Self.settings())
-        try scene.page("1", at: 0)
+        scene.page("1", at: 0)
         var draft = SilenceDraft("ManualPage", 5...900, SilenceDraft.acknowledging)
         draft.comment = comment
         scene.set(draft, at: 5)

@@ -4,12 +4,11 @@ import Testing
 
 /// Comparisons repair what lost messages did not deliver.
 @Suite struct AlertComparisonTests {
-    /// Without offers, new annotations are sent at once.
     @Test func `one comparison repairs both nodes`() {
-        var network = SharingNetwork.beforeFirstComparison(knowsOffers: false)
+        var network = SharingNetwork.beforeFirstComparison { $0.limits.sharing.offerRound = .milliseconds(100) }
         for name in ["A", "B"] { network.post(name, to: 0, from: 2, until: 900) }
         network.run(to: 3)
-        network.transit = { _, _ in SharingNetwork.endlessTransit }
+        network.transit = { _, message in message.records.isEmpty ? 0 : SharingNetwork.endlessTransit }
         for (node, changed, new) in [(0, "A", "C"), (1, "B", "D")] {
             network.post(changed, to: node, from: 2, until: 900, annotations: ["is": "new"])
             network.post(new, to: node, from: 3, until: 900)

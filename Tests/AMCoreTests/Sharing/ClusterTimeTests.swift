@@ -69,7 +69,7 @@ import Testing
         for (number, name) in [(1, "b"), (2, "c")] as [(UInt64, String)] {
             var status = PeerMessage(from: NodeName(name))
             status.wall = scene.wall(3_600)
-            let data = status.encoded(withDifferences: false)
+            let data = status.encoded()
             let part = ClusterCodec.encodePart(key: PeerMessage.key, data: data)
             scene.turn([.gossip(.received(.accepted(number), .user(part)))])
         }

@@ -81,7 +81,7 @@ extension ClusterScene {
         var request = PeerMessage(from: NodeName("b"))
         (request.wall, request.graceRequest) = (wall(seconds), start)
         let part = ClusterCodec.encodePart(
-            key: PeerMessage.key, data: request.encoded(withDifferences: false))
+            key: PeerMessage.key, data: request.encoded())
         var engine = nodes[0].value
         let moment = Now(wall: wall(seconds), steady: Self.epoch.steady + GoDuration(nanoseconds: now))
         let turn = engine.turn([.gossip(.received(.accepted(9_000), .user(part)))], at: moment)

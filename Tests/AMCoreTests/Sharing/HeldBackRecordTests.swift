@@ -13,12 +13,8 @@ struct HeldBackRecordTests {
     }
 
     /// A batch has room for one record, and only one batch may wait for the disk.
-    @Test(arguments: [true, false])
-    func `while the disk stalls, refreshes pass, and each further alert waits only once`(knowsOffers: Bool)
-        throws
-    {
+    @Test func `while the disk stalls, refreshes pass, and each further alert waits only once`() throws {
         var network = OfferDeliveryTests.nodes(2) {
-            $0.cluster?.knowsOffers = knowsOffers
             ($0.limits.sharing.waitingBatches, $0.limits.sharing.messageBytes) = (1, 1)
         }
         for name in ["A", "B"] { network.post(name, to: 0, from: 5, until: 12) }

@@ -142,8 +142,8 @@ import Testing
         #expect(network.awaitReady(until: 6) == 0)
     }
 
-    @Test func `with an older peer, a node that is ready has the alerts in their resolve grace`() {
-        var network = SharingNetwork.beforeFirstComparison(["alpha"], knowsOffers: false) {
+    @Test func `a node that is ready has the alerts in their resolve grace`() {
+        var network = SharingNetwork.beforeFirstComparison(["alpha"]) {
             $0.resolveGrace = .seconds(400)
         }
         let alert = PlainAlert(

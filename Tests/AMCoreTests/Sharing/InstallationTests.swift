@@ -8,7 +8,6 @@ import Testing
 @Suite struct InstallationTests {
     private static let labels = ["", "monitoring/main"]
 
-    /// With the hash 0 a node behaves as one of version 0.3.0.
     private static func file(_ hash: UInt64) -> Settings {
         var settings = Settings.simple(wait: 5, interval: 60)
         settings.contentHash = hash
@@ -68,18 +67,17 @@ import Testing
         #expect(Self.spread(&network, within: 40) == [2, 2, 2, 2] && network.warnings(1).count == 2)
     }
 
-    /// As under prometheus-operator, all pods have a label and list each other. The hash 0 stands for a
-    /// release that shares with every node.
-    @Test(arguments: [(0, 2), (1, 2), (1, 0)] as [(UInt64, UInt64)], [true, false])
-    func `labelled pods keep sharing through a rollout`(files: (old: UInt64, new: UInt64), isEmpty: Bool) {
-        var network = Self.network([files.old, files.old, files.old], label: "monitoring/main")
+    /// As under prometheus-operator, all pods have a label and list each other.
+    @Test(arguments: [true, false])
+    func `labelled pods keep sharing through a rollout`(isEmpty: Bool) {
+        var network = Self.network([1, 1, 1], label: "monitoring/main")
         network.post("Lasting", to: 2, until: 9000)
         for node in [2, 1, 0] {
             network.stop(node)
             if isEmpty {
                 (network.nodes[node].disk, network.nodes[node].options.installation) = (.init(), nil)
             }
-            network.start(node, settings: Self.file(files.new))
+            network.start(node, settings: Self.file(2))
             network.run(to: network.seconds + 5)
             #expect(Self.spread(&network) == [3, 3, 3])
             #expect(network.names(node).contains { $0.hasPrefix("Lasting") })
@@ -120,9 +118,9 @@ import Testing
         #expect(Set(network.nodes.compactMap(\.options.installation)).count == 1)
     }
 
-    @Test func `a node of an earlier version shares with all`() {
-        var network = Self.network([1, 1, 0], lists: [0: [1], 1: [0], 2: [0]])
-        #expect(Self.spread(&network) == [3, 3, 3])
+    @Test func `the hash 0 is a hash like any other`() {
+        var network = Self.network([1, 1, 0], lists: [0: [1, 2], 1: [0], 2: []])
+        #expect(Self.spread(&network) == [2, 2, 1])
     }
 
     @Test(arguments: labels)

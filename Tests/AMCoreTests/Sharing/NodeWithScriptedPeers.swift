@@ -154,7 +154,7 @@ struct NodeWithScriptedPeers {
         var message = PeerMessage(from: NodeName(peer))
         message.wall = Self.wall(seconds + peerSkew)
         change(&message)
-        receive(key: PeerMessage.key, message.encoded(withDifferences: false))
+        receive(key: PeerMessage.key, message.encoded())
     }
 
     /// Delivers a record with one register, by default from its origin.

@@ -31,7 +31,7 @@ struct OfferDeliveryTests {
         var message = message
         message.wall = network.wall(network.seconds)
         let part = ClusterCodec.encodePart(
-            key: PeerMessage.key, data: message.encoded(withDifferences: false))
+            key: PeerMessage.key, data: message.encoded())
         let now = Now(wall: message.wall, steady: SteadyTime(nanoseconds: network.now + 1_000_000_000))
         let turn = network.nodes[0].turn([.gossip(.received(.accepted(9_000), .user(part)))], at: now)
         return turn.effects.compactMap { effect in
@@ -102,12 +102,11 @@ struct OfferDeliveryTests {
         #expect(network.names(1) == Self.new)
     }
 
-    @Test(arguments: [true, false])
-    func `annotations that wait for their offer still arrive when a node joins`(knowsOffers: Bool) {
+    @Test func `annotations that wait for their offer still arrive when a node joins`() {
         var network = Self.withOldValue(2)
         Self.post("new", to: 0, &network)
-        Self.addNode(to: &network) { $0.cluster?.knowsOffers = knowsOffers }
-        network.run(to: knowsOffers ? 13 : 8)
+        Self.addNode(to: &network)
+        network.run(to: 13)
         #expect((0..<3).map(network.names) == [Self.new, Self.new, Self.new])
     }
 

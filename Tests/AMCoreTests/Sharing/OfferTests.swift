@@ -139,8 +139,7 @@ import Testing
         #expect((0..<3).map { network.names($0) } == [expected, expected, expected])
     }
 
-    @Test(.long, arguments: [true, false])
-    func `a new node gets annotations that were never sent, and then nothing more`(knowsOffers: Bool) {
+    @Test(.long) func `a new node gets annotations that were never sent, and then nothing more`() {
         var network = AlertSharingTests.threeNodes()
         network.post(value: "first", to: 0, until: 9000)
         network.run(to: 40)
@@ -149,7 +148,7 @@ import Testing
             network.run(to: network.seconds + 1)
         }
         network.run(to: 60)
-        network.add("delta", change: { $0.knowsOffers = knowsOffers })
+        network.add("delta")
         network.run(to: 100)
         let before = network.sharedAlerts
         network.run(to: 200)
@@ -197,43 +196,14 @@ import Testing
         #expect(network.values == ["new", "new", "new"])
     }
 
-    @Test func `a node without offers gets annotations at once, and only messages that it reads`() throws {
+    @Test func `only empty digests are compressed`() {
         var network = SharingNetwork()
         network.keepsMessages = true
         for name in ["alpha", "bravo", "charlie"] {
-            network.add(name, change: { $0.knowsOffers = name != "bravo" })
-        }
-        var late: [[String]] = []
-        for round in 0..<6 {
-            network.run(to: 20 + 30 * Double(round))
-            for number in 0..<5 {
-                let annotations: LabelSet = ["value": "\(round)", "text": String(repeating: "x", count: 99)]
-                network.post("A\(number)", to: round % 3, from: 20, until: 9000, annotations: annotations)
-            }
-            network.run(to: network.seconds + 0.5)
-            if network.disagreement([0, 1, 2]) != nil { late.append(network.values) }
-        }
-        let received = network.messages.filter { $0.to == 1 }.map(\.data)
-        let read = try received.map { try PeerMessage(parsing: $0) }
-        #expect(late == [])
-        #expect(read.contains { $0.records.count > 1 })
-        #expect(read.map { $0.encoded(withDifferences: false) } == received)
-        #expect(read.allSatisfy { $0.offers.isEmpty && $0.repliedNumber == 0 })
-    }
-
-    @Test func `only empty digests and messages for nodes without offers are compressed`() {
-        var network = SharingNetwork()
-        network.keepsMessages = true
-        for name in ["alpha", "bravo", "charlie"] {
-            network.add(name) { settings in
-                settings.gossip.form.isCompressing = true
-                settings.knowsOffers = name != "charlie"
-            }
+            network.add(name) { $0.gossip.form.isCompressing = true }
         }
         network.run(to: 60)
-        let first = network.messages.filter { $0.from == 0 }
-        #expect(Set(first.filter { $0.to == 2 }.map(\.isCompressed)) == [true])
-        #expect(first.contains { $0.to == 1 && !$0.isCompressed })
+        #expect(Set(network.messages.filter { $0.data.count < 8000 }.map(\.isCompressed)) == [false])
         #expect(Set(network.messages.filter { $0.data.count > 8000 }.map(\.isCompressed)) == [true])
     }
 }

@@ -6,8 +6,9 @@ import Testing
 /// Records that wait for the link to a peer, or for the disk.
 @Suite struct PeerLinkTests {
     /// Only one record fits into the link.
-    private static func narrow(milliseconds: Int64, knowsOffers: Bool = true) -> SharingNetwork {
-        var network = SharingNetwork.beforeFirstComparison(knowsOffers: knowsOffers) {
+    private static func narrow(milliseconds: Int64) -> SharingNetwork {
+        var network = SharingNetwork.beforeFirstComparison {
+            $0.limits.sharing.offerRound = .milliseconds(20)
             ($0.limits.sharing.messageBytes, $0.limits.sharing.maxWindow) = (1, 1)
         }
         network.transit = { _, message in message.records.isEmpty ? 0 : milliseconds }
@@ -33,9 +34,9 @@ import Testing
         #expect((1...10).contains(network.peerMessages(of: 0).first?.records.count ?? 0))
     }
 
-    /// When the annotations change, `B` is on its way and `E` still waits. Without offers they are sent at once.
+    /// When the annotations change, `B` is on its way and `E` still waits.
     @Test func `an alert waits only once, and waits again if it changes after it has left`() {
-        var network = Self.narrow(milliseconds: 500, knowsOffers: false)
+        var network = Self.narrow(milliseconds: 500)
         for name in ["A", "B", "C", "D", "E"] { network.post(name, to: 0, from: 2, until: 900) }
         network.run(to: 2.7)
         for name in ["B", "E"] { network.post(name, to: 0, from: 2, until: 900, annotations: ["is": "new"]) }

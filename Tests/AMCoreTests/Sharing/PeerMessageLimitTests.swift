@@ -30,7 +30,7 @@ import Testing
     }
 
     private static func received(_ message: PeerMessage) -> PeerMessage? {
-        try? PeerMessage(parsing: message.encoded(withDifferences: true))
+        try? PeerMessage(parsing: message.encoded())
     }
 
     @Test func `a message is read up to its limits, and refused beyond them`() {
@@ -46,7 +46,7 @@ import Testing
     }
 
     @Test(arguments: [0, 1]) func `a message may have 18 MiB`(excess: Int) {
-        var out = ProtobufWriter(appendingTo: Self.message().encoded(withDifferences: false))
+        var out = ProtobufWriter(appendingTo: Self.message().encoded())
         // The tag and the length of this unknown field take six bytes.
         out.bytes(99, [UInt8](repeating: 0, count: 18 << 20 - out.bytes.count - 6 + excess))
         let read = try? PeerMessage(parsing: out.bytes)
@@ -57,7 +57,7 @@ import Testing
         throws
     {
         let empty: [UInt8] = (0..<16).reduce([0x3A, 0]) { records, _ in records + records }
-        let full = Self.message().encoded(withDifferences: false) + empty.dropLast(2)
+        let full = Self.message().encoded() + empty.dropLast(2)
         let malformed: [UInt8] = [0x3A, 1, 0xFF]
         #expect(try PeerMessage(parsing: full) == Self.message())
         #expect(throws: PeerMessageError.tooMuch) { try PeerMessage(parsing: full + [0x3A, 0] + malformed) }
@@ -68,7 +68,7 @@ import Testing
         var out = ProtobufWriter()
         let empty: [UInt8] = (0..<16).reduce([0x12, 0]) { bodies, _ in bodies + bodies }
         out.bytes(7, empty.dropLast(2))
-        out.raw(Self.message { $0.records.append($0.records[0]) }.encoded(withDifferences: false))
+        out.raw(Self.message { $0.records.append($0.records[0]) }.encoded())
         for base: UInt64 in [65_536, 65_537] {
             out.message(7) { record in
                 record.uint(4, base)

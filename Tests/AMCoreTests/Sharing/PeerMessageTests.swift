@@ -82,7 +82,7 @@ import Testing
         var faults: [Int] = []
         for round in 0..<300 {
             let message = message(&random)
-            let bytes = message.encoded(withDifferences: round % 2 == 0)
+            let bytes = message.encoded()
             if try PeerMessage(parsing: bytes) != message { faults.append(round) }
         }
         #expect(faults.isEmpty)
@@ -107,14 +107,14 @@ import Testing
 
     @Test func `the alerts of one rule are written as differences`() throws {
         let message = similarAlerts(50, length: 600)
-        let bytes = message.encoded(withDifferences: true)
-        #expect(4 * bytes.count < message.encoded(withDifferences: false).count)
+        let bytes = message.encoded()
+        #expect(4 * bytes.count < message.encoded().count)
         #expect(try PeerMessage(parsing: bytes) == message)
     }
 
     @Test func `differences stand for at most a mebibyte, and further bodies are written whole`() throws {
         let message = similarAlerts(140, length: 8000)
-        let bytes = message.encoded(withDifferences: true)
+        let bytes = message.encoded()
         // The records of a second message refer to the first body of this one.
         let twice = try PeerMessage(parsing: bytes + bytes)
         #expect(try PeerMessage(parsing: bytes) == message)
@@ -128,7 +128,7 @@ import Testing
         ] as [(UInt64, [UInt8])])
     func `a record whose difference is invalid is left out`(base: UInt64, difference: [UInt8]) throws {
         let message = similarAlerts(1, length: 40)
-        var out = ProtobufWriter(appendingTo: message.encoded(withDifferences: false))
+        var out = ProtobufWriter(appendingTo: message.encoded())
         out.message(7) { record in
             record.uint(4, base)
             record.bytes(5, difference)
@@ -143,17 +143,17 @@ import Testing
         // The version, the sender, a name, and a list of nodes through which no alert came.
         let bytes: [UInt8] = [8, 1, 18, 1, 0x61, 0x32, 1, 0x62, 0x2A, 3, 18, 1, 0]
         let message = try PeerMessage(parsing: bytes)
-        let again = try PeerMessage(parsing: message.encoded(withDifferences: false))
+        let again = try PeerMessage(parsing: message.encoded())
         #expect(message.names.count == 1 && message.missingSenders.via.isEmpty && again == message)
     }
 
     @Test func `unknown fields are skipped, and another version is refused`() throws {
         var random = TestRandom(seed: 4)
         let message = message(&random)
-        var out = ProtobufWriter(appendingTo: message.encoded(withDifferences: false))
+        var out = ProtobufWriter(appendingTo: message.encoded())
         out.text(99, "later")
         out.message(98) { $0.uint(1, 5) }
-        var newer = ProtobufWriter(appendingTo: message.encoded(withDifferences: false))
+        var newer = ProtobufWriter(appendingTo: message.encoded())
         newer.uint(1, 2)
         let read = try PeerMessage(parsing: out.bytes)
         #expect(throws: PeerMessageError.version(2)) { try PeerMessage(parsing: newer.bytes) }
@@ -164,7 +164,7 @@ import Testing
         var random = TestRandom(seed: 5)
         var read = 0
         for _ in 0..<3000 {
-            var bytes = message(&random).encoded(withDifferences: true)
+            var bytes = message(&random).encoded()
             for _ in 0..<(1 + random.below(4)) where !bytes.isEmpty {
                 switch random.below(3) {
                 case 0: bytes[random.below(bytes.count)] = UInt8(random.below(256))
@@ -174,7 +174,7 @@ import Testing
             }
             if let message = try? PeerMessage(parsing: bytes) {
                 read += 1
-                let again = try? PeerMessage(parsing: message.encoded(withDifferences: false))
+                let again = try? PeerMessage(parsing: message.encoded())
                 #expect(again == message)
             }
         }

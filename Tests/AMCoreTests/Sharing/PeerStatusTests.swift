@@ -110,28 +110,6 @@ import Testing
 
     // MARK: Transfers
 
-    /// Peers without offers serve no fetch, and mark no last step.
-    @Test func `with older peers, a new node is ready only after a second without a step or a chunk`() {
-        let table: [(change: (inout PeerMessage) -> Void, isReady: Bool)] = [
-            ({ _ in }, true), ({ $0.steps = 1 }, false),
-            ({ $0.graceChunk = PeerMessage.GraceChunk(start: 0) }, false),
-        ]
-        let started = Node(
-            at: 0.5,
-            change: {
-                $0.cluster?.knowsOffers = false
-                $0.cluster?.settleTimeout = .seconds(60)
-            })
-        for (change, isReady) in table {
-            var node = started
-            node.receive(from: "a", change: change)
-            node.run(to: 1.4)
-            #expect(node.engine.hasClusterState == isReady)
-            node.run(to: 1.6)
-            #expect(node.engine.hasClusterState)
-        }
-    }
-
     @Test func `a fetch ignores offers, and begins again after 10 seconds without a requested record`() throws
     {
         var waiting = Node(

@@ -44,9 +44,9 @@ import Testing
     }
 
     /// A peer may have deleted the alert while it was resolved.
-    @Test(arguments: [true, false], [true, false])
-    func `an alert that fires again is announced with its labels`(knowsOffers: Bool, isResolutionLate: Bool) {
-        var node = Node(change: { $0.cluster?.knowsOffers = knowsOffers })
+    @Test(arguments: [true, false])
+    func `an alert that fires again is announced with its labels`(isResolutionLate: Bool) {
+        var node = Node()
         let resolution = Version("a", at: 10.5, 0...10.5)
         node.post(0...900)
         node.run(to: 11)
@@ -131,8 +131,8 @@ import Testing
         #expect(node.records.map(\.at) == [10, 18])
     }
 
-    @Test func `without offers a refresh waits too, has no labels, and leaves before the node does`() {
-        var node = Node(change: { $0.cluster?.knowsOffers = false })
+    @Test func `a refresh waits, has no labels, and leaves before the node does`() {
+        var node = Node()
         node.post(0...900)
         node.run(to: 11)
         node.post(0...901)

@@ -148,13 +148,6 @@ import Testing
         #expect(node.shown == "0...900 newer")
     }
 
-    @Test func `without offers, the details of the newest register win`() {
-        var node = Node(change: { $0.cluster?.knowsOffers = false })
-        node.receive(Version("a", at: 8, 0...900))
-        node.receive(Version("c", at: 3, 0...900, "y"), details: ("y", 9))
-        #expect(node.shown == "0...900 x")
-    }
-
     // MARK: Comparisons
 
     @Test func `a comparison shows a missed refresh, and leaves out a resolved alert`() {

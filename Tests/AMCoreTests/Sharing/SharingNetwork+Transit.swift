@@ -9,11 +9,11 @@ extension SharingNetwork {
 
     /// Nodes at second 2, which send no notification. Their first periodic comparison is at second 10.
     static func beforeFirstComparison(
-        _ names: [String] = ["alpha", "bravo"], knowsOffers: Bool = true,
+        _ names: [String] = ["alpha", "bravo"],
         options tune: (inout EngineOptions) -> Void = { _ in }
     ) -> SharingNetwork {
         var network = SharingNetwork(settings: .simple(wait: 500))
-        for name in names { network.add(name, change: { $0.knowsOffers = knowsOffers }, options: tune) }
+        for name in names { network.add(name, options: tune) }
         network.run(to: 2)
         network.keepsMessages = true
         return network
@@ -31,7 +31,7 @@ extension SharingNetwork {
         message.wall = wall(seconds) + nodes[sender].skew
         change(&message)
         let part = ClusterCodec.encodePart(
-            key: PeerMessage.key, data: message.encoded(withDifferences: false))
+            key: PeerMessage.key, data: message.encoded())
         turn(node, [.gossip(.received(.accepted(.max), .user(part)))])
     }
 }

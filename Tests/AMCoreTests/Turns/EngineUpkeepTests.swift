@@ -29,10 +29,10 @@ struct EngineUpkeepTests {
         #expect(scene.pages(until: 200) == ["110 backup +A not acknowledged"])
     }
 
-    @Test func `a page that runs out soon after a restart is resolved without waiting for a sender`() throws {
+    @Test func `a page that runs out soon after a restart is resolved without waiting for a sender`() {
         var scene = EngineScene(.onCall(repeatAfter: 1_000_000, route: { $0.receiver = "rota" }))
         let sender = PageSender(identity: "user:support")
-        let route = try PageRoute(
+        let route = PageRoute(
             to: "rota", pageID: sender.pageID(forRequest: "1"), in: scene.value.view(), at: scene.now.wall)
         let page = PageRequest(labels: route.labels, summary: "Help", link: "", by: sender, named: "support")
         scene.turn([.page(page, scene.request())])

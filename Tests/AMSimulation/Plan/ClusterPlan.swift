@@ -33,9 +33,6 @@ package struct ClusterPlan: Sendable, Equatable {
     package var strangers = 0
     package var strangersLabel = "theirs"
     package var sharesAlerts = true
-    /// How many nodes, counted from the last one, act as an older AMServer that does not support *offers*. An
-    /// offer tells a peer only the hash of an alert's changed annotations.
-    package var withoutOffers = 0
     /// This and the following intervals are in seconds.
     package var peerTimeout = 15.0
     package var settleTimeout = 60.0

@@ -33,7 +33,6 @@ package struct Plan: Sendable {
         faultsEndAt = seconds * (cluster.nodes > 1 ? 0.4 : 0.5)
         workload = Workload(using: &random, seconds: seconds)
         workload.hasValues = seed % 4 != 1
-        if seed % 5 == 3 { cluster.withoutOffers = 1 }
     }
 
     /// Gives all routes a `group_interval` of ten seconds, and lets responses take up to 45 seconds until the

@@ -38,7 +38,6 @@ extension World {
         settings.peerTimeout = GoDuration(nanoseconds: Int64(peerTimeout * 1e9))
         settings.settleTimeout = GoDuration(nanoseconds: Int64(cluster.settleTimeout * 1e9))
         settings.sharesAlerts = cluster.sharesAlerts && !originals.contains(machine)
-        settings.knowsOffers = machine < cluster.nodes - cluster.withoutOffers
         return settings
     }
 

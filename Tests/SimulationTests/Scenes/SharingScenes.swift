@@ -32,10 +32,10 @@ import Testing
     }
 
     /// Two senders whose values differ. The checks require the newest description in each notification.
-    /// Behind a load balancer every description has to travel, now with an offer and without compression.
+    /// Behind a load balancer every description has to travel.
     @Test(.long, arguments: [(ClusterPlan.SenderRoute.everyNode, 0.7), (.anyNode, 2)])
-    func `changing descriptions spread with a bounded share of the bytes without offers`(
-        route: ClusterPlan.SenderRoute, share: Double
+    func `changing descriptions cost a bounded multiple of the bytes of constant ones`(
+        route: ClusterPlan.SenderRoute, factor: Double
     ) {
         let timelines = (0..<40).map { i in
             let labels: LabelSet = ["alertname": "Alert\(i % 2)", "instance": "host-\(i)"]
@@ -43,17 +43,14 @@ import Testing
         }
         var workload = Workload(SceneSetup.settings(interval: 20, repeats: 40), stories: timelines)
         workload.senders = 2
-        workload.hasValues = true
-        let reports = [0, 3].map { withoutOffers in
-            var world = SceneSetup.world(nodes: 3, seconds: 400, workload) { plan in
-                plan.cluster.senderRoute = route
-                plan.cluster.withoutOffers = withoutOffers
-            }
+        let reports = [true, false].map { hasValues in
+            workload.hasValues = hasValues
+            var world = SceneSetup.world(nodes: 3, seconds: 400, workload) { $0.cluster.senderRoute = route }
             return world.run()
         }
         #expect(reports.flatMap(\.faults) == [])
         #expect(reports[0].notified > 10)
-        #expect(Double(reports[0].messageBytes) < share * Double(reports[1].messageBytes))
+        #expect(Double(reports[0].messageBytes) < factor * Double(reports[1].messageBytes))
     }
 
     /// The only sender cannot reach the first node.
