@@ -85,11 +85,7 @@ extension Alertmanager {
         // down, so no group waits longer than its route allows.
         let maxWait = max(options.groupWait, options.groupInterval)
         let left = row.isFlushing ? .zero : min(max(row.dueAt - now.wall, .zero), maxWait)
-        tables.groups[group].missed = row.missed.map { missed in
-            guard missed.receiver.isEmpty else { return missed }
-            let own = tables.ownRecipient(of: tables.routes.entries[route], at: now.wall)
-            return IntegrationID(receiver: own.name, kind: missed.kind, index: missed.index)
-        }
+        tables.groups[group].missed = tables.upgraded(row.missed, route: route, at: now.wall)
         let key = GroupKey.text(routeKey: tables.routes.entries[route].key, labels: row.labels)
         tables.groups[group].keyHash = TextHash.of(key)
         tables.groups[group].lastNotifications = tables.notificationLog.lastNotifications(
@@ -151,19 +147,6 @@ extension Alertmanager {
             out.changes.append(.membership(slot: slot, groups: groupNumbers(slot)))
         }
         if times != row.times { writeLater(slot) }
-    }
-}
-
-extension AlertTimes {
-    /// Converts times that version 0.3.0 stored. That version postponed the `endsAt` of unconfirmed alerts at
-    /// startup, so such an `endsAt` is moved back to the end of the gap.
-    fileprivate func upgraded(after gap: Gap) -> AlertTimes {
-        var times = self
-        times.hasFormat6Flag = false
-        if hasFormat6Flag, endsAt != updatedAt + gap.resolveTimeout {
-            times.endsAt = min(endsAt, gap.end)
-        }
-        return times
     }
 }
 
