@@ -6,6 +6,8 @@ package struct SimDisk: Sendable {
     package private(set) var contents = JournalContents()
     /// Whether writes fail.
     package var isBroken = false
+    /// The file with the ID of the node's installation.
+    var installation: UInt64?
     /// An injected bug: new alerts and silences are not written, although the commit succeeds.
     var forgetsRows = false
     /// The number of written transactions.

@@ -117,7 +117,8 @@ extension World {
         if injectedBug == .neverOffers { options.limits.sharing.offerRound = .hours(1_000) }
         // Force all updates onto streams instead of packets, because `dial` drops the streams of this node.
         if neverGossips(machine) { options.limits.gossipMessage = 0 }
-        var settings = workload.settings[generation % workload.settings.count]
+        options.installation = machines[machine].disk.installation
+        var settings = currentSettings(of: machine)
         if originals.contains(machine) {
             settings = originalSettings ?? settings
             settings.heartbeats = []
@@ -174,8 +175,15 @@ extension World {
         guard isCluster ? machines[machine].generation != generation : true else { return }
         machines[machine].generation = generation
         if workload.moves { checkers.alertsMoved() } else if isCluster { checkers.excuseAll() }
-        let settings = workload.settings[generation % workload.settings.count]
-        turn(machine, [.reload(settings, generation: generation)])
+        turn(machine, [.reload(currentSettings(of: machine), generation: generation)])
+    }
+
+    /// Each version of the configuration has its own hash, and the other cluster has other files.
+    private func currentSettings(of machine: Int) -> Settings {
+        let version = generation % workload.settings.count
+        var settings = workload.settings[version]
+        settings.contentHash = UInt64(version) + (machines[machine].isInOtherCluster ? 1_001 : 1)
+        return settings
     }
 
     private mutating func endFaults() {

@@ -228,6 +228,9 @@ package struct World {
         let now = now(machine)
         guard let node = machines[machine].node else { return }
         let turn = node.turn(inputs, at: now)
+        if let id = turn.installation, !machines[machine].disk.isBroken {
+            machines[machine].disk.installation = id
+        }
         turns += 1
         for change in turn.changes { digest.add(change) }
         let process = ProcessID(machine: machine, life: node.life)
