@@ -45,9 +45,12 @@ import Testing
     @Test func `the bound addresses are printed as in Go`() throws {
         let listeners = ["127.0.0.1:0", "localhost:0", ":0", "0.0.0.0:0", "[::]:", "127.0.0.1:"]
         let bound = try Self.start(listeners.map { .address($0) }).get()
-        let hosts = bound.map { $0.split(separator: ":").dropLast().joined(separator: ":") }
-        let any = hosts[2] == "[" ? "[" : hosts[2]
-        #expect(["[:]", "0.0.0.0", "["].contains(any) || any.hasPrefix("["))
+        let hosts = bound.map {
+            $0.split(separator: ":", omittingEmptySubsequences: false).dropLast().joined(separator: ":")
+        }
+        // Without IPv6, the wildcard address is that of IPv4.
+        let any = hosts[2]
+        #expect(["[::]", "0.0.0.0"].contains(any))
         #expect([hosts[0], hosts[1], hosts[5]] == ["127.0.0.1", "127.0.0.1", "127.0.0.1"])
         #expect(bound.allSatisfy { !$0.hasSuffix(":0") } && hosts[3] == any && hosts[4] == any)
     }

@@ -191,6 +191,7 @@ func `the command line of a client is parsed like kingpin`(line: String, expecte
     ]
     let set = FlagSet(program, version: "1", initial: Options())
     guard case .print(let text) = try set.parse(["--help"], readFile: { _ in .failure(FlagError("")) }) else {
+        Issue.record("no help is printed")
         return
     }
     let expected = """
