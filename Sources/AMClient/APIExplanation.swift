@@ -15,7 +15,7 @@ public struct APIExplanation: Sendable, Hashable {
             /// How many resolved alerts it contained.
             public var resolved: Int
             /// Whether the notification log lists the alert's current incident as firing, even if the alert has
-            /// a later `startsAt` by now. Nil if the server is older than 0.12.0.
+            /// a later `startsAt` by now.
             public var listsAlert: Bool?
         }
 

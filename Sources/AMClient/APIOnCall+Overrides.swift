@@ -1,7 +1,7 @@
 import AMText
 
 extension APIOnCall {
-    /// A time in which a person is on call during their own absence. AMServer 0.8.0 and later report it.
+    /// A time in which a person is on call during their own absence.
     public struct Conflict: Sendable, Hashable {
         public var shift: APISwap.Shift
         /// The ID of the override that says that the person is away.

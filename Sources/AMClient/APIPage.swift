@@ -3,7 +3,7 @@ package import AMText
 /// A forecast for a manual page: who will be notified and when, and what mutes or delays the page.
 public struct APIPageOutlook: Sendable, Hashable {
     public struct Obstacle: Sendable, Hashable {
-        /// `silence`, `inhibition`, `timeInterval`, or from AMServer 0.6.0 `groupInterval`.
+        /// `silence`, `inhibition` or `timeInterval`.
         public var type: String
         /// The author of the silence, the name of the inhibiting alert, or the names of the time intervals.
         /// It is empty if there is none, or if the caller may not read it.

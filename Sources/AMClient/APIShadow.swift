@@ -78,8 +78,7 @@ public struct APIShadow: Sendable, Hashable {
     public var warmUpEndsAt: APITime?
     /// The addresses of `peers`.
     public var peerAddresses: [String] = []
-    /// How long the shadow has been comparing. Nil if the server is an older AMServer (0.3.0), which does not
-    /// report it.
+    /// How long the shadow has been comparing.
     public var comparedSeconds: Int?
     /// Whether the shadow has ever received an alert.
     public var hasAlerts = true
@@ -96,7 +95,6 @@ public struct APIShadow: Sendable, Hashable {
         warmUpEndsAt = json.has("warmUpEndsAt") ? try json.time("warmUpEndsAt") : nil
         for kind in Self.kinds { counts[kind] = try json.object("counts").count(kind) }
         for one in try json.objects("differences") { differences.append(try Difference(one)) }
-        guard json.has("comparedSeconds") else { return }
         (comparedSeconds, hasAlerts) = (
             try json.count("comparedSeconds"), try json.bool("hasAlerts", absent: true)
         )
@@ -128,9 +126,8 @@ public struct APIShadow: Sendable, Hashable {
         out.object("counts", totals)
         out.texts("peers", peers)
         if let warmUpEndsAt { out.text("warmUpEndsAt", warmUpEndsAt.description) }
-        guard let comparedSeconds else { return out }
         out.texts("peerAddresses", peerAddresses)
-        out.integer("comparedSeconds", comparedSeconds)
+        out.integer("comparedSeconds", comparedSeconds ?? 0)
         out.bool("hasAlerts", hasAlerts)
         out.objects("receivers", receivers.map(\.json))
         out.objects("causes", causes.map(\.json))

@@ -82,7 +82,7 @@ public struct APISwap: Sendable, Hashable {
         }
     }
 
-    /// Expiring the silence with this ID undoes the swap. Empty after a dry run, and before AMServer 0.7.0.
+    /// Expiring the silence with this ID undoes the swap. Empty after a dry run.
     public var id: String
     /// The shifts, each with its new participant. Parts that are already in the past are cut off.
     public var shifts: [Shift]
@@ -108,7 +108,7 @@ extension Operation {
 }
 
 extension AlertmanagerClient {
-    /// Returns the caller's shifts. Needs AMServer 0.6.0 or later.
+    /// Returns the caller's shifts.
     /// - Parameter createdBy: The caller's name. It is used without authentication, or if the caller's token
     ///   has no receiver.
     public func ownShifts(createdBy: String? = nil) async throws(ClientError) -> APIOwnShifts {
@@ -130,7 +130,7 @@ extension AlertmanagerClient {
     }
 
     /// Lets two members exchange all shifts that they have in the given times. The server responds with 409 if
-    /// one has none. Needs AMServer 0.6.0 or later; 0.6.0 requires each member to be on call for all of their time.
+    /// one has none.
     /// - Parameter isDryRun: Whether to return the result without changing anything.
     public func swap(
         _ first: APISwap.Shift, with second: APISwap.Shift, createdBy: String, comment: String = "",

@@ -8,8 +8,7 @@ extension Operation {
     }
 }
 
-/// Manual pages, which need the right `page` and AMServer 0.6.0 or later. `createdBy` is used only without
-/// authentication.
+/// Manual pages, which need the right `page`. `createdBy` is used only without authentication.
 extension AlertmanagerClient {
     /// Pages whoever is on call for a schedule, or a person. The server responds with 404 if there is no such
     /// target, with 409 if it cannot be reached, and with 429 at the rate limit.

@@ -54,7 +54,7 @@ struct OnCallCommandTests {
     @Test(arguments: [
         (["ack", "A"], #""amserver_ack":"true""#),
         (["silence", "add", "A", "-c", "c", "--repeat=tue"], #""amserver_repeat":"tue""#),
-        (["silence", "add", "A", "-c", "c", "--repeat=mon-wed"], #""amserver_repeat":"mon,tue,wed""#),
+        (["silence", "add", "A", "-c", "c", "--repeat=mon-wed"], #""amserver_repeat":"mon-wed""#),
         (["silence", "add", "A", "-c", "c", "--until-resolved=10m"], #""amserver_until_resolved":"10m""#),
     ])
     func `annotations are posted, but not to a server that would ignore them`(

@@ -15,10 +15,10 @@ struct OverrideCommandTests {
         FakeMachine { method, _, _ in (200, method == "POST" ? #"{"silenceID":"7"}"# : onCall) }
     }
 
-    @Test(arguments: [("[]", "has on_call"), (#"[{"receiver":"r","shifts":[]}]"#, "0.2.0")])
-    func `a server that would ignore an override gets none`(onCall: String, error: String) async {
-        let machine = Self.server(onCall: onCall)
-        #expect(await machine.run("oncall", "override", "b", "--for=a", "-d", "1h").errors.contains(error))
+    @Test func `a server that would ignore an override gets none`() async {
+        let machine = FakeMachine { _, _, _ in (404, "404 page not found") }
+        let outcome = await machine.run("oncall", "override", "b", "--for=a", "-d", "1h")
+        #expect(outcome.errors.contains("on-call API"))
         #expect(machine.requests.count == 1)
     }
 

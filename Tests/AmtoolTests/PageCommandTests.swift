@@ -43,13 +43,23 @@ struct PageCommandTests {
 
     @Test(arguments: [
         (429, #""too many pages""#, "not paged: too many pages"),
-        (404, "404 page not found", "0.6.0 or later"),
+        (404, "404 page not found", "is not AMServer"),
+        (404, #""db is not a schedule""#, "not paged: db is not a schedule"),
         (502, "", "retry with --request-id="),
     ])
     func `a failure says what to do`(status: Int, body: String, error: String) async {
         #expect(
             await FakeMachine { _, _, _ in (status, body) }.run("page", "db", "--summary=Help").errors
                 .contains(error))
+    }
+
+    @Test(arguments: [
+        ["alert", "escalate", "A"], ["oncall", "--me"],
+        ["oncall", "swap", "a", "b", "--receiver=r", "--end=14d"],
+    ])
+    func `a command of AMServer's own API recognises another server`(arguments: [String]) async {
+        let outcome = await FakeMachine { _, _, _ in (404, "404 page not found") }.run(arguments)
+        #expect(outcome.code == 1 && outcome.errors.contains("is not AMServer"))
     }
 
     @Test(arguments: [

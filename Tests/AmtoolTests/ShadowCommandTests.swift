@@ -101,14 +101,13 @@ struct ShadowCommandTests {
         #expect(deaf.code == 2 && deaf.errors.contains("every Prometheus"))
     }
 
-    @Test func `the result of a server without totals is shown too`() async {
+    @Test func `a result without causes does not pass`() async {
         let body = """
             {"since":"2025-12-01T00:00:00.000Z","same":2,"pending":0,"differences":[\(Self.difference(""))],\
             "counts":{"only-theirs":1,"only-ours":0,"other-alerts":0,"would-fail":0},"peers":[]}
             """
         let outcome = await Self.run(body)
-        #expect(outcome.code == 1 && outcome.errors.contains("reaches no peer"))
-        #expect(outcome.out.contains("Differences (1):") && outcome.out.contains("muted by night"))
+        #expect(outcome.code == 2 && outcome.out == "")
     }
 
     @Test func `a server that is not a shadow is an error of its own`() async {

@@ -21,7 +21,8 @@ enum Peers {
         // With a peer, posts lead to offers, which a message can answer.
         let alive = Alive(
             incarnation: 1, node: NodeName("a"), address: address, port: 9095,
-            metadata: PeerMetadata(sharesAlerts: true, configuration: settings.contentHash).bytes, versions: [1, 5, 2, 0, 0, 0])
+            metadata: PeerMetadata(sharesAlerts: true, configuration: settings.contentHash).bytes,
+            versions: [1, 5, 2, 0, 0, 0])
         let hello = GossipEvent.datagram(from: Endpoint(address, 9095), Message.alive(alive).encoded(.v2))
         _ = node.turn([.gossip(hello)], at: start)
         let alerts = (0..<3).map { PlainAlert(labels: ["alertname": "A\($0)"]) }

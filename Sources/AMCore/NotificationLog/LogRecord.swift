@@ -41,8 +41,7 @@ private enum Name {
     static let inbound = "inbound/"
     static let silenced = "silenced/"
     static let statusSuffix = "_status"
-    /// A peer that still runs AMServer 0.3.0 does not know this record. The suffix keeps it from treating the
-    /// record as a notification.
+    /// The suffix is part of the stored key, although this record is not a status.
     static let advances = "steps" + statusSuffix
 }
 
@@ -208,7 +207,7 @@ extension LogRecord {
             // The values that the integration returned, such as a message ID, are not stored, so that no
             // later notice edits this message.
             (entry.firing, entry.reason) = ([notice.alertHash], .handover)
-            // With the values below, AMServer 0.7.0 would record a change as a handover.
+            // The values below mark a record as a handover, which a change is not.
             if notice.isChange { return }
             for (key, text) in zip(
                 Value.handover, [notice.participant, notice.previous, notice.since.rfc3339Nano()])

@@ -31,9 +31,9 @@ package struct Repetition {
         }
     }
 
-    /// Expands `daily` and ranges into lists of days, because older peers (AMServer 0.1) can read only such
-    /// lists. A string without `daily` or a range is returned unchanged.
-    package static func withSingleDays(_ text: String) -> String {
+    /// Expands `daily` and ranges into lists of days, which is the stored form. A string without `daily` or
+    /// a range is returned unchanged.
+    private static func withSingleDays(_ text: String) -> String {
         let words = Self.words(of: text)
         let entries = words.first?.split(separator: ",", omittingEmptySubsequences: false) ?? []
         guard entries.contains(where: { days(inRange: $0) != nil }) else { return text }

@@ -5,7 +5,7 @@ import AMText
 ///
 /// Comparisons leave expired alerts out, because the digests of nodes with different versions or flags would
 /// never agree. So the node requests these alerts in *chunks*, in the order of the peer's slots. It repeats
-/// an unanswered request with each digest. Peers before version 0.7.0 never respond.
+/// an unanswered request with each digest.
 struct GraceTransfer: Sendable {
     /// When to stop asking, because the grace of all alerts from before the startup is over.
     private let deadline: SteadyTime

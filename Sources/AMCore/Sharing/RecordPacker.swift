@@ -30,7 +30,7 @@ struct RecordPacker {
             record.body = nil
             tooLong.append(entry.fingerprint)
         }
-        // Put a large alert into a message of its own. Older AMServer versions reject very long messages, and
+        // Put a large alert into a message of its own. If a peer rejects a message as too long,
         // the other alerts in the same message would be lost too.
         if bodyLength > size, !current.records.isEmpty { close() }
         if record.body != nil { record.detailsAt = entry.detailsAt }

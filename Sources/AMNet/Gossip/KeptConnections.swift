@@ -6,7 +6,7 @@ import NIOCore
 /// for a packet) needs a new connection. Confined to its event loop.
 ///
 /// A peer that accepts further messages on a connection confirms each with one byte, the *receipt*. Only then
-/// is the connection reused. Alertmanager and older AMServer nodes close the connection instead.
+/// is the connection reused. Alertmanager closes the connection instead.
 final class KeptConnections {
     private struct Entry {
         let connection: StreamConnection

@@ -77,7 +77,7 @@ final class StorageCopy {
         }
         let cause =
             holdFailure.map { "the server cannot be asked to wait: \($0.text)" }
-            ?? "the server is of an older version, or its volume is nearly full"
+            ?? "the server's volume may be nearly full"
         throw FileFailure(
             "\(source.path)/\(currentName()) changed during each of \(Self.maxAttempts) copies; \(cause)")
     }

@@ -2,7 +2,7 @@ import AMSystem
 import Glibc
 
 /// The content of the lock file: the holder's process ID on the first line, and its host name on the second.
-/// Versions up to 0.7.0 write and read only the first line.
+/// The second line may be missing.
 enum LockHolder {
     static var thisProcess: [UInt8] { Array("\(getpid())\n\(HostName.current())\n".utf8) }
 

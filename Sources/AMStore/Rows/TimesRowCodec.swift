@@ -35,8 +35,8 @@ struct TimesRowCodec {
             seconds: times.endsAt.seconds &- times.updatedAt.seconds,
             nanoseconds: times.endsAt.nanoseconds &- times.updatedAt.nanoseconds)
         let isEndless = times.endsAt.isZero
-        // Older versions reject an unknown flag, so a shortened timeout is stored as a timeout. Neither gets
-        // the resolve grace.
+        // The format has no flag for a shortened timeout, so it is stored as a timeout. Neither gets the
+        // resolve grace.
         var flags: UInt8 = times.isTimeout || times.shortensTimeout ? Self.timeout : 0
         if flags == Self.timeout ? times.hasFormat6Flag : times.isFromRuleEvaluator { flags |= Self.marked }
         if times.startOffset != 0 || times.endOffset != 0 { flags |= Self.offsets }

@@ -44,10 +44,10 @@ extension Tool {
                 let progress =
                     !resolved.isEmpty || start > 0
                     ? "resolved \(resolved.count) of \(alerts.count), then: " : ""
-                guard case .refused(let status) = error.kind else {
+                guard case .refused = error.kind else {
                     throw ToolError(progress + error.description)
                 }
-                let cause = status == 404 ? "this needs AMServer 0.4.0 or later" : error.message
+                let cause = error.missingRouteMessage ?? error.message
                 throw ToolError(progress + cause, hasBlankLine: false)
             }
         }

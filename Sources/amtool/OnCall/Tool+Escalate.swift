@@ -28,10 +28,9 @@ extension Tool {
                 formats.text(try await client.escalate(filters: filters, createdBy: author)), isPainted: true)
         } catch {
             switch error.kind {
-            case .refused(404), .refused(405): throw ToolError("escalating needs AMServer 0.4.0 or later")
             case .refused(400), .refused(403), .refused(409), .refused(503):
                 throw ToolError("not escalated: " + error.message)
-            default: throw ToolError(error.description)
+            default: throw ToolError(error.missingRouteMessage ?? error.description)
             }
         }
     }

@@ -7,15 +7,7 @@ extension Tool {
     /// Posts a silence whose annotations only AMServer knows, and prints its id.
     func postForOnCall(_ silence: PostableSilence) async throws(ToolError) {
         let client = try await client()
-        let schedules = try await onCall(client, from: nil, to: nil)
-        // A server that runs the old AMServer 0.1.0 would store an override as an ordinary silence. It can be
-        // recognized by its schedules, which list no members.
-        if silence.annotations[SilenceAnnotation.override] != nil, schedules.allSatisfy(\.members.isEmpty) {
-            throw ToolError(
-                schedules.isEmpty
-                    ? "no receiver of the server has on_call"
-                    : "overrides need a server of version 0.2.0 or later")
-        }
+        try await requireOnCall(client)
         do throws(ClientError) { try await post(silence, to: client) } catch {
             throw ToolError(posting: error)
         }

@@ -35,9 +35,7 @@ extension Tool {
         do throws(ClientError) {
             return try await client.ownShifts(createdBy: author.isEmpty ? nil : author)
         } catch {
-            throw ToolError(
-                error.kind == .refused(status: 404) ? "--me needs AMServer 0.6.0 or later" : error.description
-            )
+            throw ToolError(error.missingRouteMessage ?? error.description)
         }
     }
 }

@@ -135,10 +135,7 @@ extension Tool {
             }
             return error.description + (advice ?? "")
         }
-        if status == 404, error.message.hasPrefix("404 page not found") {
-            return "paging needs AMServer 0.6.0 or later"
-        }
-        return (requestID == nil ? "" : "not paged: ") + error.message
+        return error.missingRouteMessage ?? (requestID == nil ? "" : "not paged: ") + error.message
     }
 }
 
@@ -196,8 +193,6 @@ extension OutputFormats {
         case "inhibition":
             "\(cause.isEmpty ? "another alert" : "the alert " + cause) inhibits the page while it fires"
         case "timeInterval": "its route is muted\(until) by the time interval \(cause)"
-        case "groupInterval":
-            "it joins a group that was notified recently, and waits for group_interval\(until)"
         default: obstacle.type + until
         }
     }

@@ -60,9 +60,8 @@ extension Tool {
             swap = try await client.swap(
                 first, with: second, createdBy: author, comment: options.comment, isDryRun: options.isDryRun)
         } catch {
-            if error.kind == .refused(status: 404) { throw ToolError("swaps need AMServer 0.6.0 or later") }
             let hasReason = error.kind == .refused(status: 400) || error.kind == .refused(status: 409)
-            throw ToolError(hasReason ? error.message : error.description)
+            throw ToolError(hasReason ? error.message : error.missingRouteMessage ?? error.description)
         }
         for warning in swap.warnings { warn("Warning: " + warning) }
         if options.isDryRun || options.output == .json { return write(formats.text(swap), isPainted: true) }

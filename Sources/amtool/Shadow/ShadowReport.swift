@@ -23,7 +23,7 @@ struct ShadowReport {
 
     var text: String {
         if formats.output == .json { return OutputFormats.line(shadow.json) }
-        let blocks = [[heading], totals, [counts]] + causes.map(section) + [verdict]
+        let blocks = [[heading], totals, [counts]] + shadow.causes.map(section) + [verdict]
         return blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n")
     }
 
@@ -61,14 +61,6 @@ struct ShadowReport {
                 + faults.map { VisibleText.line("  " + $0) }
         }
         return shadow.differences.isEmpty ? [] : ["These differences do not fail the trial."]
-    }
-
-    /// The causes of the differences. A server that runs the old AMServer 0.3.0 reports no causes, so all its
-    /// differences get one heading.
-    private var causes: [APIShadow.Cause] {
-        let different = shadow.counts.values.reduce(0, +)
-        guard shadow.causes.isEmpty, different > 0 else { return shadow.causes }
-        return [APIShadow.Cause(name: "", heading: "Differences", count: different, standsApart: false)]
     }
 
     private func section(_ cause: APIShadow.Cause) -> [String] {

@@ -12,9 +12,7 @@ struct ShadowVerdict {
 
     /// One line for each problem. Empty if the trial has passed.
     var faults: [String] {
-        // Version 0.3.0 of the server reports no causes.
-        if shadow.causes.isEmpty, !shadow.differences.isEmpty { return ["The differences"] }
-        return shadow.causes.filter(failsTrial).map(\.heading)
+        shadow.causes.filter(failsTrial).map(\.heading)
             + shadow.receivers.filter(hasOtherTotals).map {
                 "The totals of \(Quote.quote($0.name)): they sent \($0.theirs), we would have sent \($0.ours)"
             }

@@ -57,7 +57,7 @@ extension Tool {
         }
         let own = [
             (SilenceAnnotation.untilResolved, options.untilResolved),
-            (SilenceAnnotation.repetition, Repetition.withSingleDays(options.repetition)),
+            (SilenceAnnotation.repetition, options.repetition),
         ].filter { !$0.1.isEmpty }
         let silence = PostableSilence(
             matchers: matchers.map(APIMatcher.init), startsAt: start, endsAt: end, createdBy: author,

@@ -5,7 +5,9 @@ import Testing
 /// Comparisons repair what lost messages did not deliver.
 @Suite struct AlertComparisonTests {
     @Test func `one comparison repairs both nodes`() {
-        var network = SharingNetwork.beforeFirstComparison { $0.limits.sharing.offerRound = .milliseconds(100) }
+        var network = SharingNetwork.beforeFirstComparison {
+            $0.limits.sharing.offerRound = .milliseconds(100)
+        }
         for name in ["A", "B"] { network.post(name, to: 0, from: 2, until: 900) }
         network.run(to: 3)
         network.transit = { _, message in message.records.isEmpty ? 0 : SharingNetwork.endlessTransit }

@@ -68,7 +68,7 @@ import Testing
         var out = ProtobufWriter()
         let empty: [UInt8] = (0..<16).reduce([0x12, 0]) { bodies, _ in bodies + bodies }
         out.bytes(7, empty.dropLast(2))
-        out.raw(Self.message { $0.records.append($0.records[0]) }.encoded())
+        out.raw(Self.message().encoded() + Self.message { $0.names = [] }.encoded())
         for base: UInt64 in [65_536, 65_537] {
             out.message(7) { record in
                 record.uint(4, base)

@@ -108,7 +108,7 @@ import Testing
     @Test func `the alerts of one rule are written as differences`() throws {
         let message = similarAlerts(50, length: 600)
         let bytes = message.encoded()
-        #expect(4 * bytes.count < message.encoded().count)
+        #expect(4 * bytes.count < message.records.reduce(0) { $0 + ($1.body?.bytes.count ?? 0) + 40 })
         #expect(try PeerMessage(parsing: bytes) == message)
     }
 

@@ -33,7 +33,7 @@ import Testing
         #expect((found[0] == found[1]) == isShared)
     }
 
-    @Test(arguments: [("", true), (", update_message: true", true), (", channel: c", false)])
+    @Test(arguments: [("", true), (", channel: c", false)])
     func `a global token overrides a URL file only with a channel, and with a note`(
         more: String, usesFile: Bool
     ) throws {
@@ -46,5 +46,13 @@ import Testing
             files: FileAccess(read: { _ in [] }, glob: { _ in [] }))
         let notes = check.check(source, path: "am.yml").findings.filter { $0.code == "url-file-ignored" }
         #expect(notes.map(\.severity) == (usesFile ? [] : [.note]))
+    }
+
+    @Test(arguments: ["update_message", "post_updates_to_thread"])
+    func `a webhook cannot update or reply beside a global token either`(key: String) throws {
+        let entry = "api_url_file: /url, \(key): true"
+        let error = #expect(throws: (any Error).self) { try Self.destinations(Self.source([entry])) }
+        #expect(String(describing: error).contains(key))
+        #expect(try Self.destinations(Self.source([entry + ", channel: c"])).count == 1)
     }
 }

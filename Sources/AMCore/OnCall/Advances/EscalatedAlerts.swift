@@ -5,9 +5,7 @@ internal import AMText
 /// (`Sparing`).
 ///
 /// The list is an annotation of the acknowledgement, so a node always learns both facts together: that an
-/// alert is no longer acknowledged, and that earlier receivers must not be paged. An older peer (AMServer
-/// 0.4.0) does not understand the annotation. It forwards the annotation, but still treats the alerts as
-/// acknowledged.
+/// alert is no longer acknowledged, and that earlier receivers must not be paged.
 struct EscalatedAlerts: Sendable, Hashable {
     /// The maximum number of escalated alerts in one acknowledgement.
     static let maxCount = 10_000

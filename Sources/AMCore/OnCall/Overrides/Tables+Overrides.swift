@@ -46,7 +46,7 @@ extension SilenceTable {
     }
 
     /// Returns the copies of an override whose times a peer has changed, adjusted to the new times.
-    /// Alertmanager and AMServer 0.6.0 change only the original. The copies keep their `updatedAt`.
+    /// Alertmanager changes only the original. The copies keep their `updatedAt`.
     func copiesFollowingEdit(of before: Silence) -> [Silence] {
         guard let edited = self[before.id],
             edited.endsAt != before.endsAt || edited.startsAt > before.startsAt

@@ -251,9 +251,7 @@ extension SlackSection: IntegrationSection {
         guard global.supply(&apiURL, file: &apiURLFile, from: Global.apiURL, Global.apiURLFile) else {
             throw ConfigError("no Slack API URL nor App token set either inline or in a file")
         }
-        // Earlier versions load an entry with updates or threads whose file now overrides the token, so it
-        // must still load. Its webhook gets each notification as a new message.
-        if !isTokenOffered { try checkReturnsMessages() }
+        try checkReturnsMessages()
     }
 
     package func review() -> [ReviewFinding] {
