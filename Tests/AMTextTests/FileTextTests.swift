@@ -19,22 +19,18 @@ struct FileTextTests {
         var all: [(String, [UInt8])] = [
             ("UTF-8", Array(text.utf8)), ("UTF-8 with a mark", [0xEF, 0xBB, 0xBF] + Array(text.utf8)),
         ]
-        for width in [2, 4] {
-            for isLittle in [true, false] {
-                for mark in [true, false] {
-                    let name = "\(width) bytes, little endian: \(isLittle), mark: \(mark)"
-                    all.append((name, saved(text, width: width, isLittle: isLittle, mark: mark)))
-                }
-            }
+        for isLittle in [true, false] {
+            all.append(
+                ("UTF-16, little endian: \(isLittle)", saved(text, width: 2, isLittle: isLittle, mark: true)))
         }
         return all
     }
 
-    @Test func `every Unicode encoding gives the same text`() {
+    @Test func `UTF-8 and marked UTF-16 give the same text`() {
         var faults: [String] = []
         for (name, bytes) in Self.forms {
             let all = [
-                try? FileText.lines(bytes), FileText.unmarked(bytes), FileText.guessedLines(bytes).text,
+                try? FileText.lines(bytes), FileText.unmarked(bytes), FileText.normalized(bytes),
             ]
             for found in all where found != Array(Self.text.utf8) {
                 faults.append("\(name): \(String(decoding: found ?? [], as: UTF8.self))")
@@ -54,17 +50,23 @@ struct FileTextTests {
         }
     }
 
-    @Test func `an old code page is rejected with its line, or read with a warning`() throws {
-        let bytes = Array("first\r\nM".utf8) + [0xFC] + Array("de: 5 ".utf8) + [0x80] + Array(" ü".utf8)
-        let (text, doubt) = FileText.guessedLines(bytes)
-        #expect(String(decoding: text, as: UTF8.self) == "first\nMüde: 5 € ü")
-        #expect(throws: try #require(doubt)) { try FileText.lines(bytes) }
+    @Test func `an old code page is rejected with its line, and never guessed`() {
+        let rest: [UInt8] = [0xD1, 0xE1, 0xEE, 0xE9]
+        let bytes: [UInt8] = Array("first\r\n".utf8) + rest
+        let error = #expect(throws: FileText.InvalidEncoding.self) { try FileText.lines(bytes) }
         #expect(
-            doubt?.message(in: "team.tmpl")
-                == "team.tmpl:2: the byte 0xFC is not UTF-8: the file is in an old code page, perhaps "
-                + "Windows-1252; save it as UTF-8")
-        // `unmarked` is for keys and certificates too, so it does not change bytes that are not Unicode.
+            error?.message(in: "team.tmpl") == "team.tmpl:2: the file is not UTF-8 text; save it as UTF-8")
+        #expect(FileText.normalized(bytes) == Array("first\n".utf8) + rest)
         #expect(FileText.unmarked(bytes) == bytes)
+    }
+
+    @Test(arguments: [true, false])
+    func `UTF-32 and UTF-16 without a mark are rejected, even if they are valid UTF-8`(isLittle: Bool) {
+        for (width, mark) in [(2, false), (4, false), (4, true)] {
+            let bytes: [UInt8] = Self.saved("a: b\n", width: width, isLittle: isLittle, mark: mark)
+            let error = #expect(throws: FileText.InvalidEncoding.self) { try FileText.lines(bytes) }
+            #expect(error?.message.hasPrefix("line 1: the file has a NUL byte") == true)
+        }
     }
 
     @Test func `a compressed file is refused as such`() {
@@ -72,15 +74,14 @@ struct FileTextTests {
         #expect("\(error as Any)".contains("compressed with gzip"))
     }
 
-    @Test func `invalid UTF-16 and UTF-32 are rejected and never trap`() {
+    @Test func `invalid UTF-16 is rejected and never traps`() {
         let broken: [[UInt8]] = [
             [0xFF, 0xFE, 0x41], [0xFF, 0xFE, 0x00, 0xD8], [0xFF, 0xFE, 0x00, 0xDC],
             [0xFE, 0xFF, 0xD8, 0x00, 0, 0x41],
-            [0x00, 0x00, 0xFE, 0xFF, 0x7F, 0, 0, 0],
         ]
         for bytes in broken {
             #expect(throws: FileText.InvalidEncoding.self, "\(bytes)") { try FileText.lines(bytes) }
-            #expect(FileText.guessedLines(bytes).text == bytes && FileText.unmarked(bytes) == bytes)
+            #expect(FileText.normalized(bytes) == bytes && FileText.unmarked(bytes) == bytes)
         }
     }
 }

@@ -36,8 +36,8 @@ struct SavedFormTests {
         routes: [{labels: {severity: ü}, receivers: [team]}]
         """
 
-    private static func wide(_ text: String, isLittle: Bool, mark: Bool) -> [UInt8] {
-        ((mark ? [0xFEFF] : []) + text.utf16).flatMap { (unit: UInt16) -> [UInt8] in
+    private static func wide(_ text: String, isLittle: Bool) -> [UInt8] {
+        ([0xFEFF] + Array(text.utf16)).flatMap { (unit: UInt16) -> [UInt8] in
             let bytes = [UInt8(truncatingIfNeeded: unit), UInt8(unit >> 8)]
             return isLittle ? bytes : bytes.reversed()
         }
@@ -45,13 +45,11 @@ struct SavedFormTests {
 
     private static let encodings: [(name: String, save: @Sendable (String) -> [UInt8])] = [
         ("UTF-8", { Array($0.utf8) }), ("UTF-8 with a mark", { [0xEF, 0xBB, 0xBF] + Array($0.utf8) }),
-        ("UTF-16LE with a mark", { wide($0, isLittle: true, mark: true) }),
-        ("UTF-16BE with a mark", { wide($0, isLittle: false, mark: true) }),
-        ("UTF-16LE", { wide($0, isLittle: true, mark: false) }),
-        ("UTF-16BE", { wide($0, isLittle: false, mark: false) }),
+        ("UTF-16LE with a mark", { wide($0, isLittle: true) }),
+        ("UTF-16BE with a mark", { wide($0, isLittle: false) }),
         ("CRLF", { Array($0.replacing("\n", with: "\r\n").utf8) }),
         ("CR", { Array($0.replacing("\n", with: "\r").utf8) }),
-        ("UTF-16LE, CRLF", { wide($0.replacing("\n", with: "\r\n"), isLittle: true, mark: true) }),
+        ("UTF-16LE, CRLF", { wide($0.replacing("\n", with: "\r\n"), isLittle: true) }),
     ]
 
     /// Runs a command with all files in one encoding.
@@ -96,28 +94,30 @@ struct SavedFormTests {
         text.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
     }
 
-    @Test func `an old code page is refused with the names of the file and the encoding`() async {
+    @Test func `an old code page is reported with its line, and a template in one fails only --strict`() async
+    {
         let files = [
             "am.yml": Self.configuration, "words.tmpl": Self.template, "suite.yml": Self.suite,
+            "routes.yml": "config: am.yml\nroutes: [{labels: {a: b}, receivers: [team]}]",
         ]
-        var faults: [String] = []
-        for (foreign, arguments, location) in [
-            ("suite.yml", ["config", "test", "suite.yml"], "suite.yml:2"),
-            ("words.tmpl", ["config", "test", "suite.yml"], "words.tmpl:1"),
-            ("words.tmpl", ["check-config", "am.yml"], "words.tmpl:1"),
+        let table: [(foreign: String, command: String, location: String, fails: Bool)] = [
+            ("suite.yml", "config test suite.yml", "suite.yml:2", true),
+            ("words.tmpl", "config test routes.yml", "words.tmpl:1", false),
+            ("words.tmpl", "check-config am.yml", "words.tmpl:1", false),
+            ("words.tmpl", "check-config --explain am.yml", "words.tmpl:1", false),
+            ("words.tmpl", "check-config --strict am.yml", "words.tmpl:1", true),
             (
-                "words.tmpl",
-                ["template", "render", "--template.glob=words.tmpl", "--template.text=x"], "words.tmpl:1"
+                "words.tmpl", "template render --template.glob=words.tmpl --template.text=x", "words.tmpl:1",
+                false
             ),
-        ] {
+        ]
+        for (foreign, command, location, fails) in table {
             var bytes = files.mapValues { Array($0.utf8) }
             bytes[foreign] = Self.western(files[foreign] ?? "")
-            let run = await FakeMachine(bytes: bytes).run(arguments)
-            let output = run.out + run.errors
-            if run.code == 0 || !output.contains(location) || !output.contains("Windows-1252") {
-                faults.append("\(arguments): \(run)")
-            }
+            let run = await FakeMachine(bytes: bytes).run(command.split(separator: " ").map { String($0) })
+            let output: String = run.out + run.errors
+            #expect((run.code != 0) == fails, "\(command): \(run)")
+            #expect(output.contains(location) && output.contains("save it as UTF-8"), "\(command): \(run)")
         }
-        #expect(faults == [], "\(faults.joined(separator: "\n"))")
     }
 }

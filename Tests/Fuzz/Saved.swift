@@ -12,7 +12,6 @@ enum Saved {
         if let lines = try? FileText.lines(input) {
             must(String(validating: lines, as: UTF8.self) != nil, "the text of a file is UTF-8")
         }
-        _ = FileText.guessedLines(input)
         for padding in [SecretFileText.Padding.whiteSpace, .lineEnds] {
             let secret = SecretFileText.secret(in: input, without: padding)
             must(secret.utf8.last != 0x0A, "a secret does not end with a line feed")

@@ -18,7 +18,7 @@ extension ConfigSources {
         for file in added {
             // Reject a second YAML document in an added file, because ignoring it would lose routes. In the
             // main file it is ignored, as Alertmanager does.
-            if let line = SourceNode.secondDocument(in: FileText.guessedLines(file.bytes).text) {
+            if let line = SourceNode.secondDocument(in: FileText.normalized(file.bytes)) {
                 var error = ConfigError("a file may contain only one YAML document")
                 error.location = SourceLocation(file: file.path, line: line, column: 1)
                 throw error

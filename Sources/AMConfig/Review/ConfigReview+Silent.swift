@@ -89,7 +89,7 @@ private struct CommentedIntegrations {
     private var sections: [Int] = []
 
     init(_ source: [UInt8]) {
-        let text = FileText.guessedLines(source).text
+        let text = FileText.normalized(source)
         let key = Array("_configs:".utf8)
         for (index, line) in text.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
             guard let first = line.first else { continue }

@@ -28,9 +28,9 @@ package struct ErrorReview {
     init(of error: ConfigError, in file: ConfigSources.File, among all: [YAMLDocument]?, expands: Bool) {
         self.error = error
         self.expands = expands
-        let text = FileText.guessedLines(file.bytes)
-        lines = text.text.split(separator: 0x0A, omittingEmptySubsequences: false)
-        doubt = text.doubt
+        let text: [UInt8] = FileText.normalized(file.bytes)
+        lines = text.split(separator: 0x0A, omittingEmptySubsequences: false)
+        doubt = FileText.problem(in: text)
         document = try? file.parsed()
         documents = all ?? document.map { [$0] } ?? []
         secrets = document.map(Self.secrets) ?? [:]

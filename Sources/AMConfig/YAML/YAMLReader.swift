@@ -70,17 +70,13 @@ struct YAMLReader: ~Copyable {
         }
     }
 
-    /// Adds a description of the encoding problem to the error about a file that is not Unicode. libyaml's
+    /// Adds a description of the encoding problem to the error about a file that is not UTF-8. libyaml's
     /// own message mentions only an invalid octet.
     private static func naming(encodingOf bytes: [UInt8], _ error: ConfigError) -> ConfigError {
-        do throws(FileText.InvalidEncoding) {
-            _ = try FileText.lines(bytes)
-            return error
-        } catch let foreign {
-            var named = ConfigError("\(error.text) (\(foreign.message))")
-            named.stop = SourceLocation(line: foreign.line ?? 1, column: 1)
-            return named
-        }
+        guard let problem = FileText.problem(in: FileText.normalized(bytes)) else { return error }
+        var named = ConfigError("\(error.text) (\(problem.message))")
+        named.stop = SourceLocation(line: problem.line ?? 1, column: 1)
+        return named
     }
 
     private mutating func readDocument(skipsEmpty: Bool) throws(ConfigError) {

@@ -84,6 +84,7 @@ package struct CheckConfigRun {
         let checked: [CheckedConfig] = try check(paths, warn: warn)
         for file in checked {
             file.warnings.forEach(log)
+            for text in file.encodingWarnings where !explains { warn(VisibleText.shown(text)) }
             if options.writesJSON { continue }
             var text: String = file.report
             if explains { text += file.explanation }

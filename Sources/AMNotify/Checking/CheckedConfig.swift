@@ -35,6 +35,8 @@ package struct CheckedConfig: Sendable {
     package let found: Found?
     /// Why the template files cannot be used, or nil if they can.
     package var templatesError: String?
+    /// The template files that are not UTF-8, as `path:line: reason`.
+    var encodingWarnings: [String] = []
     /// The lines that a server would log while it reads the file.
     package var warnings: [LogLine] = []
     /// The keys that Alertmanager would reject.

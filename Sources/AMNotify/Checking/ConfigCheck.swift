@@ -88,21 +88,23 @@ package struct ConfigCheck: Sendable {
         }
         guard options.explains || !configuration.templates.isEmpty else { return checked }
         var set: TemplateSet?
-        // If a template file is not Unicode, record the error and continue, so that the other findings are
-        // reported too.
-        var rejections: [ReviewFinding] = []
+        var loadFindings: [ReviewFinding] = []
         var lastPath: String?
         do throws(TextFailure) {
             let loading = TemplateLoading(zones: options.environment.zones)
             set = try loading.load(configuration.templates, files: files, lastPath: &lastPath) {
-                path, reason in
-                rejections.append(Self.rejection(TemplateLoading.rejection(path, reason), of: path))
+                path, problem in
+                let text: String = problem.message(in: path)
+                checked.encodingWarnings.append(text)
+                loadFindings.append(
+                    ReviewFinding(.warning, "template-encoding", at: ConfigPath().key("templates"), text)
+                        .located(at: SourceLocation(file: path, line: problem.line ?? 1, column: 1)))
             }
         } catch {
-            rejections = [Self.rejection(error, of: lastPath)]
+            checked.templatesError = error.text
+            loadFindings.append(Self.rejection(error, of: lastPath))
         }
-        checked.templatesError = rejections.first?.message
-        if options.explains { explain(&checked, configuration, set, rejections) }
+        if options.explains { explain(&checked, configuration, set, loadFindings) }
         return checked
     }
 
@@ -134,7 +136,7 @@ package struct ConfigCheck: Sendable {
 
     private func explain(
         _ checked: inout CheckedConfig, _ configuration: Configuration<any Integration>, _ set: TemplateSet?,
-        _ rejections: [ReviewFinding]
+        _ loadFindings: [ReviewFinding]
     ) {
         var findings = configuration.review(options.review, files: namedFiles)
         if options.review.looksForFiles {
@@ -152,7 +154,7 @@ package struct ConfigCheck: Sendable {
             findings += BlocksCheck(resources: resources, files: texts.compactMap { $0?.text }).findings(
                 configuration)
         }
-        findings += rejections
+        findings += loadFindings
         for case (let path, let text)? in texts where TypographicQuotes.areInActions(text) {
             let line: Int? = text.split(separator: "\n", omittingEmptySubsequences: false)
                 .firstIndex { TypographicQuotes.areInActions(String($0)) }
@@ -196,7 +198,7 @@ package struct ConfigCheck: Sendable {
             if paths.isEmpty { texts.append(nil) }
             for path in paths {
                 texts.append(
-                    (try? files.read(path)).map { (path, GoUTF8.string(FileText.guessedLines($0).text)) })
+                    (try? files.read(path)).map { (path, GoUTF8.string(FileText.normalized($0))) })
             }
         }
         return texts

@@ -4,10 +4,9 @@ package import AMText
 
 /// The templates of a configuration: the built-in ones and those of its `templates` files.
 package struct TemplateLoading: Sendable {
-    /// Called for a file that is not Unicode. It throws to reject the file, or returns to have it read as
-    /// Windows-1252.
-    package typealias EncodingCheck = (_ path: String, _ reason: FileText.InvalidEncoding) throws(TextFailure)
-        -> Void
+    /// Called for a file that is not UTF-8. The file still loads, because the bytes may be in a comment, or in a
+    /// stray file such as `._text.tmpl` of macOS. Those that reach a message become U+FFFD.
+    package typealias EncodingWarning = (_ path: String, _ problem: FileText.InvalidEncoding) -> Void
 
     private let builtIn: TemplateSet
 
@@ -18,26 +17,25 @@ package struct TemplateLoading: Sendable {
 
     /// Loads the template files of a configuration. `patterns` are those of `Configuration.templates`, and
     /// files are read in the order of their names. Error messages name a file by the last part of its path.
-    /// - Parameter check: By default, files that are not Unicode are rejected.
     /// - Throws: `TextFailure` with Alertmanager's error message, `template: bad.tmpl:4: unexpected EOF`.
     /// Source: template/template.go FromGlobs.
     package func load(
-        _ patterns: [String], files: FileAccess, check: EncodingCheck = TemplateLoading.reject
+        _ patterns: [String], files: FileAccess, warn: EncodingWarning = { _, _ in }
     ) throws(TextFailure) -> TemplateSet {
         var lastPath: String?
-        return try load(patterns, files: files, lastPath: &lastPath, check: check)
+        return try load(patterns, files: files, lastPath: &lastPath, warn: warn)
     }
 
-    /// Like `load(_:files:check:)`. If a file causes the error, `lastPath` is its path.
+    /// Like `load(_:files:warn:)`. If a file causes the error, `lastPath` is its path.
     func load(
-        _ patterns: [String], files: FileAccess, lastPath: inout String?, check: EncodingCheck
+        _ patterns: [String], files: FileAccess, lastPath: inout String?, warn: EncodingWarning
     ) throws(TextFailure) -> TemplateSet {
         var set = builtIn
         for pattern in patterns {
             lastPath = nil
             for path in try Self.paths(pattern, files) {
                 lastPath = path
-                let text = try Self.text(of: path, files, check)
+                let text = try Self.text(of: path, files, warn)
                 do throws(TemplateError) {
                     try set.parse(text, name: Self.name(of: path))
                 } catch {
@@ -46,16 +44,6 @@ package struct TemplateLoading: Sendable {
             }
         }
         return set
-    }
-
-    /// Rejects a file that is not Unicode.
-    package static func reject(_ path: String, _ reason: FileText.InvalidEncoding) throws(TextFailure) {
-        throw rejection(path, reason)
-    }
-
-    /// The error for a file that is not Unicode, in the form of the template language's errors.
-    static func rejection(_ path: String, _ reason: FileText.InvalidEncoding) -> TextFailure {
-        TextFailure("template: " + reason.message(in: name(of: path)))
     }
 
     /// The last part of a path.
@@ -72,7 +60,7 @@ package struct TemplateLoading: Sendable {
     }
 
     private static func text(
-        of path: String, _ files: FileAccess, _ check: EncodingCheck
+        of path: String, _ files: FileAccess, _ warn: EncodingWarning
     ) throws(TextFailure) -> String {
         let bytes: [UInt8]
         do throws(FileAccess.Failure) {
@@ -80,8 +68,8 @@ package struct TemplateLoading: Sendable {
         } catch {
             throw TextFailure(error.text)
         }
-        let read = FileText.guessedLines(bytes)
-        if let reason = read.doubt { try check(path, reason) }
-        return GoUTF8.string(read.text)
+        let text: [UInt8] = FileText.normalized(bytes)
+        if let problem = FileText.problem(in: text) { warn(path, problem) }
+        return GoUTF8.string(text)
     }
 }

@@ -18,6 +18,6 @@ extension TestReceiverCommand.Environment {
                     NetworkClients(environment: ProcessEnvironment.proxiesAndTrust),
                     TemplateFallbacks(log: log),
                     RejectedRecipients(log: log), externalURL: externalURL, zone: local, log: log)
-            })
+            }, warn: { log(LogLine(.warn, $0)) })
     }
 }

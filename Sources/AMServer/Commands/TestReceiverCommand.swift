@@ -35,6 +35,8 @@ struct TestReceiverCommand {
         var now: () -> Now
         /// Creates the context in which integrations run, given the server's external URL.
         var context: (_ externalURL: String) -> IntegrationContext
+        /// Gets a message for standard error that does not affect the exit code.
+        var warn: (String) -> Void = { _ in }
     }
 
     let options: Options
@@ -170,7 +172,8 @@ extension TestReceiverCommand {
         let templates: TemplateSet
         do throws(TextFailure) {
             templates = try TemplateLoading(zones: environment.zones).load(
-                configuration.templates, files: environment.files)
+                configuration.templates, files: environment.files,
+                warn: { environment.warn($1.message(in: $0)) })
         } catch {
             throw StartFailure("failed to parse templates: \(error.text)")
         }

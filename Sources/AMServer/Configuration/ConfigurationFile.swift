@@ -221,9 +221,9 @@ struct ConfigurationFile: Sendable {
         _ configuration: Configuration<any Integration>
     ) throws(LoadFailure) -> TemplateSet {
         do throws(TextFailure) {
-            return try templateLoading.load(configuration.templates, files: .system) { path, reason in
-                let message = "A template file is not in Unicode, and is read as Windows-1252"
-                let fields = [LogField("file", path), LogField("err", reason.text)]
+            return try templateLoading.load(configuration.templates, files: .system) { path, problem in
+                let message = "A template file is not UTF-8, so notifications may show wrong characters"
+                let fields = [LogField("file", path), LogField("err", problem.message)]
                 log(LogLine(.warn, message, component: "configuration", fields))
             }
         } catch {

@@ -36,7 +36,7 @@ extension Tool {
             try CheckConfigRun(options.check, adding: additions, dialect: features.dialect, in: environment)
                 .report(
                     on: options.arguments, log: log,
-                    warn: { system.errors(Array("amtool: warning: \($0)\n".utf8)) }, write: system.out)
+                    warn: system.warn, write: system.out)
         } catch {
             if error == .noInput, let inputError { throw inputError }
             let hasBlankLine: Bool = error != .noInput && error.hasBlankLine

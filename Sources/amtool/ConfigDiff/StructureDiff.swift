@@ -245,7 +245,7 @@ struct ComparedConfiguration {
             patterns.append((written ?? pattern, !matches.isEmpty))
             for file in matches {
                 let name = file.split(separator: "/").last.map(String.init) ?? file
-                templates[name] = FileText.guessedLines(try files.read(file)).text
+                templates[name] = FileText.normalized(try files.read(file))
             }
         }
         self.templates = templates

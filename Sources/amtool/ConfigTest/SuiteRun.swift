@@ -14,6 +14,8 @@ struct SuiteRun: Sendable {
         var filter: Regexp?
         var additions = ConfigAdditions()
         var directories: DirectoryMap = DirectoryMap()
+        /// Gets a message for standard error that does not affect the exit code.
+        var warn: @Sendable (String) -> Void
     }
 
     let path: String
@@ -109,7 +111,7 @@ struct SuiteRun: Sendable {
         let templates: TemplateSet
         do throws(TextFailure) {
             templates = try TemplateLoading(zones: resources.environment.zones).load(
-                configuration.templates, files: resources.files)
+                configuration.templates, files: resources.files, warn: { resources.warn($1.message(in: $0)) })
         } catch {
             throw SuiteErrors(texts: ["\(path): failed to parse templates: \(error.text)"])
         }

@@ -39,7 +39,7 @@ extension Tool {
         }
         let resources = SuiteRun.Resources(
             files: system.files, environment: decoding, steady: system.steady, filter: filter,
-            additions: additions, directories: try directoryMap())
+            additions: additions, directories: try directoryMap(), warn: { [system] in system.warn($0) })
         var reports: [SuiteReport] = []
         for path in options.arguments {
             let bytes: [UInt8]

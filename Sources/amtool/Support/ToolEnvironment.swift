@@ -37,6 +37,9 @@ struct ToolEnvironment: Sendable {
     /// Runs work, and returns when it has ended or the time has passed. The work may then still be running.
     var runWithin: @Sendable (GoDuration, @escaping @Sendable () async -> Void) async -> Void
 
+    /// Reports a problem that does not affect the exit code.
+    func warn(_ text: String) { errors(Array("amtool: warning: \(VisibleText.shown(text))\n".utf8)) }
+
     /// The text of a file, converted to UTF-8 with line feeds.
     func text(of path: String) throws(ToolError) -> [UInt8] {
         let bytes = try readWhole(path).get()

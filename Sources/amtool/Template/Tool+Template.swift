@@ -32,7 +32,9 @@ extension Tool {
         let data = try templateData(at: now)
         do {
             let loading = TemplateLoading(zones: system.zones())
-            let set = try loading.load(options.templateGlobs, files: system.files)
+            let set = try loading.load(options.templateGlobs, files: system.files) {
+                system.warn($1.message(in: $0))
+            }
             let engine: TemplateSet.Engine = options.templateType == "html" ? .html : .text
             let text = try set.compile(options.templateText, as: engine).render(.object(data), at: now)
             let bytes = Array(text.bytes)

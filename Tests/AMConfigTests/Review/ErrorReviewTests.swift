@@ -133,7 +133,7 @@ struct ErrorReviewTests {
         let found = Self.findings(source).first
         #expect(
             found?.location == SourceLocation(line: 3, column: 1)
-                && found?.message.contains("Windows-1252") == true,
+                && found?.message.contains("save it as UTF-8") == true,
             "\(found?.message ?? "taken")")
     }
 
