@@ -24,7 +24,7 @@ package struct Secret: Sendable, Hashable {
     init(configured text: String) { revealed = Self.withoutLineEnds(text) }
 
     static func withoutLineEnds(_ text: String) -> String {
-        SecretFileText.secret(in: Array(text.utf8), without: .lineEnds)
+        SecretFileText.trimmed(Array(text.utf8), of: .lineEnds)
     }
 
     /// Whether the secret can be redacted in messages: it is long enough, and does not look like a plain

@@ -9,8 +9,20 @@ package enum SecretFileText {
         case lineEnds
     }
 
-    /// Decodes a secret, without a byte-order mark. Bytes that are not UTF-8 become U+FFFD.
-    package static func secret(in bytes: [UInt8], without padding: Padding = .whiteSpace) -> String {
+    /// Decodes the content of the file at `path`. Fails if it is not text, because the service would get
+    /// another secret than the one in the file. The failure has the form of a read error.
+    package static func secret(
+        in bytes: [UInt8], of path: String, without padding: Padding = .whiteSpace
+    ) -> Result<String, FileAccess.Failure> {
+        if let problem = FileText.problem(in: FileText.unmarked(bytes)) {
+            return .failure(FileAccess.Failure("read \(path): \(problem.text)"))
+        }
+        return .success(trimmed(bytes, of: padding))
+    }
+
+    /// Removes a byte-order mark and the padding. Bytes that are not UTF-8 become U+FFFD, which is harmless in
+    /// the comments of a PEM file.
+    package static func trimmed(_ bytes: [UInt8], of padding: Padding = .whiteSpace) -> String {
         let bytes = FileText.unmarked(bytes)
         switch padding {
         case .whiteSpace: return String(decoding: bytes, as: UTF8.self).trimmingWhiteSpace()
@@ -18,18 +30,5 @@ package enum SecretFileText {
             let end = bytes.lastIndex { $0 != 0x0A && $0 != 0x0D }.map { $0 + 1 } ?? 0
             return String(decoding: bytes[..<end], as: UTF8.self)
         }
-    }
-}
-
-extension String {
-    /// The text without whitespace at both ends. Source: Go's strings.TrimSpace.
-    package func trimmingWhiteSpace() -> String {
-        let visible: ClosedRange<UInt8> = 0x21...0x7E
-        if visible.contains(utf8.first ?? 0), visible.contains(utf8.last ?? 0) { return self }
-        let scalars = unicodeScalars
-        guard let first = scalars.firstIndex(where: { !$0.properties.isWhitespace }),
-            let last = scalars.lastIndex(where: { !$0.properties.isWhitespace })
-        else { return "" }
-        return String(scalars[first...last])
     }
 }

@@ -38,6 +38,18 @@ import Testing
         }
     }
 
+    @Test func `a secret that is not text fails its delivery and names its file`() async throws {
+        for (kind, entry) in Self.table {
+            let files = ["/s": "s\0e\0c\0", "/u": "http://s\0e\0c\0/"]
+            let end = try await OneAttempt(
+                kind, "{\(entry)}", files: files, service: StrictService.service(to: kind))
+            let path: String = entry.contains("_file: /s") ? "/s" : "/u"
+            #expect(end.sent.isEmpty, "\(kind) \(entry)")
+            #expect(
+                "\(end.outcome)".contains("read \(path): the file has a NUL byte"), "\(kind): \(end.outcome)")
+        }
+    }
+
     @Test func `white space around a secret in its file is not sent`() async throws {
         var faults: [String] = []
         for (kind, entry) in Self.table {

@@ -69,6 +69,16 @@ struct FileTextTests {
         }
     }
 
+    @Test func `a secret is decoded exactly or not at all`() {
+        func secret(_ bytes: [UInt8]) -> Result<String, FileAccess.Failure> {
+            SecretFileText.secret(in: bytes, of: "/s")
+        }
+        #expect(secret(Self.saved("Grün\r\n", width: 2, isLittle: true, mark: true)) == .success("Grün"))
+        #expect(secret(Array("a\u{FFFD}b".utf8)) == .success("a\u{FFFD}b"))
+        let failure = FileAccess.Failure("read /s: the file is not UTF-8 text; save it as UTF-8")
+        #expect(secret([0x47, 0x72, 0xFC, 0x6E]) == .failure(failure))
+    }
+
     @Test func `a compressed file is refused as such`() {
         let error = #expect(throws: (any Error).self) { try FileText.lines([0x1F, 0x8B, 8, 0, 0, 0, 0, 0]) }
         #expect("\(error as Any)".contains("compressed with gzip"))

@@ -13,7 +13,7 @@ enum Saved {
             must(String(validating: lines, as: UTF8.self) != nil, "the text of a file is UTF-8")
         }
         for padding in [SecretFileText.Padding.whiteSpace, .lineEnds] {
-            let secret = SecretFileText.secret(in: input, without: padding)
+            let secret = SecretFileText.trimmed(input, of: padding)
             must(secret.utf8.last != 0x0A, "a secret does not end with a line feed")
         }
         guard let text = String(validating: input, as: UTF8.self), !input.contains(0) else { return }

@@ -33,7 +33,8 @@ package struct FileContents: Equatable {
 
     /// The content as a secret: text without surrounding whitespace.
     func secret(in path: String) throws(SecretFiles.Unreadable) -> String {
-        SecretFileText.secret(in: try bytes(of: path))
+        try SecretFileText.secret(in: try bytes(of: path), of: path)
+            .mapError { SecretFiles.Unreadable(text: $0.text) }.get()
     }
 }
 

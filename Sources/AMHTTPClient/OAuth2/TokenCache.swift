@@ -198,7 +198,10 @@ extension TokenCache {
             }
         guard let file else { return inline }
         do throws(SecretFiles.Unreadable) {
-            return SecretFileText.secret(in: try await files.read(file, within: milliseconds).get())
+            let bytes: [UInt8] = try await files.read(file, within: milliseconds).get()
+            if case .jwtBearer = options.grant { return SecretFileText.trimmed(bytes) }
+            return try SecretFileText.secret(in: bytes, of: file)
+                .mapError { SecretFiles.Unreadable(text: $0.text) }.get()
         } catch {
             throw TransportFailure(
                 .setup, "unable to read client secret: unable to read file \(file): \(error.text)")

@@ -49,7 +49,7 @@ package struct AckSources: Sendable {
 
     /// Stores the result of reading one of `files`. After a read error, the file's previous token is kept.
     package mutating func read(_ path: String, _ content: Result<[UInt8], TextFailure>) {
-        let token = content.map { SecretFileText.secret(in: $0) }
+        let token = content.secret(of: path)
             .flatMap { $0.isEmpty ? .failure(TextFailure("\(path) is empty")) : .success($0) }
         if case .failure = token, case .success? = tokens[path] { return }
         tokens[path] = token

@@ -38,10 +38,21 @@ extension IntegrationContext {
     /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
     @inline(never)
     func secret(of path: String, errorPrefix: String) async throws(DeliveryFailure) -> String {
-        switch await readFile(path) {
-        case .success(let bytes): return SecretFileText.secret(in: bytes)
+        switch await readFile(path).secret(of: path) {
+        case .success(let secret): return secret
         case .failure(let failure):
             throw DeliveryFailure(errorPrefix + failure.text, mayRetry: failure.isTimeout)
+        }
+    }
+}
+
+extension Result where Success == [UInt8], Failure == TextFailure {
+    /// The secret in the file that was read from `path`.
+    func secret(of path: String, without padding: SecretFileText.Padding = .whiteSpace) -> Result<
+        String, TextFailure
+    > {
+        flatMap {
+            SecretFileText.secret(in: $0, of: path, without: padding).mapError { TextFailure($0.text) }
         }
     }
 }

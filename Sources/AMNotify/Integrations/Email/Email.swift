@@ -233,7 +233,7 @@ package struct Email: Integration {
         switch secret {
         case .inline(let text): return .success(text)
         case .file(let path):
-            return await context.readFile(path).map { SecretFileText.secret(in: $0, without: padding) }
+            return await context.readFile(path).secret(of: path, without: padding)
                 .mapError { TextFailure("could not read \(path): \($0.text)") }
         }
     }

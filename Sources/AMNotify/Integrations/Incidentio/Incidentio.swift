@@ -14,6 +14,8 @@ package struct Incidentio: Integration {
 
     private let address: SecretAddress
     private let client: HTTPClientOptions
+    /// Why the token file is not text. It fails the deliveries, not the configuration.
+    private var tokenProblem: String?
     private let maxAlerts: Int
     private let timeout: GoDuration
     /// Sorted by name in byte order.
@@ -28,19 +30,22 @@ package struct Incidentio: Integration {
             ($0.key, resources.text($0.value))
         }
         var client = try HTTPClientOptions(section.http ?? .standard, resources.files)
-        if let token = try Self.token(section, resources) {
-            client.authorization = .credentials(type: "Bearer", .inline(token))
+        switch try Self.token(section, resources) {
+        case .success(let token)?: client.authorization = .credentials(type: "Bearer", .inline(token))
+        case .failure(let failure)?: tokenProblem = failure.text
+        case nil: break
         }
         self.client = client
     }
 
     private static func token(
         _ section: IncidentioSection, _ resources: IntegrationResources
-    ) throws(ConfigError) -> String? {
-        if !section.alertSourceToken.isEmpty { return section.alertSourceToken.revealed }
+    ) throws(ConfigError) -> Result<String, FileAccess.Failure>? {
+        if !section.alertSourceToken.isEmpty { return .success(section.alertSourceToken.revealed) }
         if section.alertSourceTokenFile.isEmpty { return nil }
         do throws(FileAccess.Failure) {
-            return SecretFileText.secret(in: try resources.files.read(section.alertSourceTokenFile))
+            let path: String = section.alertSourceTokenFile
+            return SecretFileText.secret(in: try resources.files.read(path), of: path)
         } catch {
             throw ConfigError("failed to read alert_source_token_file: \(error.text)")
         }
@@ -50,6 +55,7 @@ package struct Incidentio: Integration {
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
+        if let tokenProblem { throw DeliveryFailure(tokenProblem, mayRetry: false) }
         let url = try await address.current(context, key: "url_file")
         let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
             to: timeout, of: "incident.io")

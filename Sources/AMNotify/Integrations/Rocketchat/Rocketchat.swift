@@ -23,8 +23,9 @@ package struct Rocketchat: Integration {
 
     private let url: String
     private let client: HTTPClientOptions
-    private let token: String
-    private let tokenID: String
+    /// A file that is not text fails the deliveries, not the configuration.
+    private let token: Result<String, DeliveryFailure>
+    private let tokenID: Result<String, DeliveryFailure>
     private let templates: [String: MessageTemplate]
     private let hasDefaultColor: Bool
     private let fields: [FieldTemplates]
@@ -67,10 +68,11 @@ package struct Rocketchat: Integration {
 
     private static func secret(
         _ inline: Secret?, _ file: String, _ resources: IntegrationResources
-    ) throws(ConfigError) -> String {
-        if let inline { return inline.revealed }
+    ) throws(ConfigError) -> Result<String, DeliveryFailure> {
+        if let inline { return .success(inline.revealed) }
         do throws(FileAccess.Failure) {
-            return SecretFileText.secret(in: try resources.files.read(file))
+            return SecretFileText.secret(in: try resources.files.read(file), of: file)
+                .mapError { DeliveryFailure($0.text, mayRetry: false) }
         } catch {
             throw ConfigError("could not read \(file): \(error.text)")
         }
@@ -86,7 +88,9 @@ package struct Rocketchat: Integration {
                 try rendering.required(template, "channel")
             } ?? ""
         let sender = AttemptHTTPClient(notification, over: context, by: client)
-        let headers: [HTTPFields.Field] = [.init("X-Auth-Token", token), .init("X-User-Id", tokenID)]
+        let headers: [HTTPFields.Field] = [
+            .init("X-Auth-Token", try token.get()), .init("X-User-Id", try tokenID.get()),
+        ]
         var response = try await sender.post(body(rendering, channel, maxText: .max), to: url, headers)
         if (try? JSONValue(parsing: response.body))?["error"]?.string == "error-message-size-exceeded" {
             rendering.warn("Truncated message", [LogField("group_key", notification.groupKey)])

@@ -203,8 +203,8 @@ package struct Telegram: ButtonIntegration {
     private static func read(_ path: String, _ context: IntegrationContext) async throws(DeliveryFailure)
         -> String
     {
-        switch await context.readFile(path) {
-        case .success(let bytes): return SecretFileText.secret(in: bytes)
+        switch await context.readFile(path).secret(of: path) {
+        case .success(let secret): return secret
         case .failure(let failure):
             throw DeliveryFailure("could not read \(path): \(failure.text)", mayRetry: true)
         }
