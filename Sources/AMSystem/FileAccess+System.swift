@@ -8,7 +8,8 @@ extension FileAccess {
         FileAccess(
             read: { (path) throws(Failure) in try SystemFile.read(path, limit: limit) },
             glob: { (pattern) throws(Failure) in
-                let listing = GlobPattern.Listing(exists: SystemFile.exists, names: SystemFile.names)
+                let listing = GlobPattern.Listing(
+                    exists: SystemFile.exists, names: { SystemFile.names(in: $0) })
                 return try GlobPattern.expand(pattern, in: listing)
             })
     }
@@ -80,14 +81,16 @@ package enum SystemFile {
         return lstat(path, &status) == 0
     }
 
-    static func names(_ directory: String) -> [String]? {
-        guard let handle = opendir(directory) else { return nil }
+    /// The names in a directory without `.` and `..`, in any order; none if it cannot be listed.
+    package static func names(in directory: String) -> [String] {
+        guard let handle = opendir(directory) else { return [] }
         defer { closedir(handle) }
         var names: [String] = []
         while let entry = readdir(handle) {
-            let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
-                String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-            }
+            // Copying `d_name` would read past the buffer, because an entry ends with its name.
+            let start: UnsafeRawPointer =
+                UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
+            let name = String(cString: start.assumingMemoryBound(to: CChar.self))
             if name != "." && name != ".." { names.append(name) }
         }
         return names

@@ -1,3 +1,4 @@
+import AMSystem
 import Glibc
 
 @testable import AMServer
@@ -74,7 +75,7 @@ final class ClientConnection {
         for standard: Int32 in 0...2 { posix_spawn_file_actions_adddup2(&actions, descriptor, standard) }
         // If openssl inherited the sockets of a server in this process, closing them would not end their
         // connections.
-        for case let other? in ProcessReader.names(in: "/proc/self/fd").map({ Int32($0) }) where other > 2 {
+        for case let other? in SystemFile.names(in: "/proc/self/fd").map({ Int32($0) }) where other > 2 {
             posix_spawn_file_actions_addclose(&actions, other)
         }
         var arguments = command.map { strdup($0) } + [nil]

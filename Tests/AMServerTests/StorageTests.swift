@@ -130,7 +130,7 @@ import Testing
         let silences = try await Self.comments(again)
         again.server.stop()
         let errors = again.log.messages.filter { $0.hasPrefix("ERROR \"Renamed a damaged state file") }
-        let names = ProcessReader.names(in: directory.path + "/data").filter { $0.contains(".damaged-") }
+        let names = SystemFile.names(in: directory.path + "/data").filter { $0.contains(".damaged-") }
             .sorted()
         #expect(
             silences == ["First", "Second"] && errors.count == 2 && names.count == 2, "\(again.log.messages)")
@@ -195,7 +195,7 @@ import Testing
         // In one step, so that the server cannot restore files while others are still being removed.
         let data = node.directory.path + "/removed"
         rename(node.directory.path + "/data", data)
-        for name in ProcessReader.names(in: data) { unlink(data + "/" + name) }
+        for name in SystemFile.names(in: data) { unlink(data + "/" + name) }
         rmdir(data)
     }
 

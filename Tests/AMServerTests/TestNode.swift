@@ -22,7 +22,7 @@ final class TestDirectory: Sendable {
     deinit { Self.remove(path) }
 
     private static func remove(_ path: String) {
-        for name in ProcessReader.names(in: path) where unlink(path + "/" + name) != 0 {
+        for name in SystemFile.names(in: path) where unlink(path + "/" + name) != 0 {
             remove(path + "/" + name)
         }
         rmdir(path)

@@ -63,7 +63,7 @@ import Testing
         #expect(node.log.messages.count { $0.hasPrefix("ERROR \"Failed to read a state file") } == 1)
         let kept = try ClusterCodec.decodeSilences(directory.read("data/silences")).map(\.comment)
         #expect(kept.sorted() == ["New", "Old"])
-        #expect(!ProcessReader.names(in: directory.path + "/data").contains { $0.contains("damaged") })
+        #expect(!SystemFile.names(in: directory.path + "/data").contains { $0.contains("damaged") })
     }
 
     @Test func `after a kill, the manual's way back to an older version keeps the silences`() async throws {

@@ -65,7 +65,10 @@ import Testing
         let files = SnapshotFiles(directory: directory.path)
         _ = try files.write([Silence]())
         #expect(files.read(known: SnapshotFileStamps(), at: .epoch)?.names == ["silences"])
-        #expect(FileCalls.names(in: directory.path) == ["amserver.lock", "amserver.reserve", "silences"])
+        #expect(
+            SystemFile.names(in: directory.path).sorted() == [
+                "amserver.lock", "amserver.reserve", "silences",
+            ])
         _ = try storage.setAside("silences", at: .epoch)
         storage.release()
         #expect(Self.openFiles(in: directory) == [])

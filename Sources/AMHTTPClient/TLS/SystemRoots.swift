@@ -1,4 +1,5 @@
 package import AMBytes
+import AMSystem
 import Glibc
 import Synchronization
 
@@ -84,16 +85,8 @@ package final class SystemRoots: Sendable {
     /// Returns the sorted file names in a directory. Symbolic links to other files in the same directory are
     /// skipped, so that those files are not read twice.
     private static func names(in directory: String) -> [String] {
-        guard let stream = opendir(directory) else { return [] }
-        defer { closedir(stream) }
-        var names: [String] = []
-        while let entry = readdir(stream) {
-            let name = withUnsafeBytes(of: entry.pointee.d_name) {
-                String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-            }
-            if !isLinkToNeighbour("\(directory)/\(name)") { names.append(name) }
-        }
-        return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+        SystemFile.names(in: directory).filter { !isLinkToNeighbour("\(directory)/\($0)") }
+            .sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }
 
     private static func isLinkToNeighbour(_ path: String) -> Bool {

@@ -1,5 +1,6 @@
 package import AMBytes
 import AMGossip
+import AMSystem
 import Glibc
 
 /// The addresses of a machine's network interfaces.
@@ -102,15 +103,7 @@ extension MachineAddresses {
     }
 
     private static func readDefaultInterface() -> String? {
-        guard let file = fopen("/proc/net/route", "re") else { return nil }
-        defer { fclose(file) }
-        var bytes: [UInt8] = []
-        var piece = [UInt8](repeating: 0, count: 4096)
-        while bytes.count < 1 << 20 {
-            let count = fread(&piece, 1, piece.count, file)
-            if count == 0 { break }
-            bytes += piece[..<count]
-        }
+        guard let bytes = try? SystemFile.read("/proc/net/route", limit: 1 << 20) else { return nil }
         return defaultInterface(in: String(decoding: bytes, as: UTF8.self))
     }
 }

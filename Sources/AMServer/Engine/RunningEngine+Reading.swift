@@ -38,7 +38,7 @@ extension RunningEngine {
         let (calls, lastSize) = (BoundedCalls(), ConditionLock(0))
         reader.size = { [directory = services.options.storagePath] in
             let size = calls.result {
-                ProcessReader.names(in: directory).reduce(0) { sum, name in
+                SystemFile.names(in: directory).reduce(0) { sum, name in
                     var status = stat()
                     return stat(directory + "/" + name, &status) == 0 ? sum + status.st_size : sum
                 }

@@ -5,34 +5,9 @@ import Glibc
 
 /// Reads what Linux reports about this process.
 enum ProcessReader {
-    /// Reads a file under /proc, at most 64 KB of it; empty if it cannot be read.
+    /// Reads a file under /proc, at most about 64 KB of it; empty if it cannot be read.
     static func text(_ path: String) -> String {
-        let fd = open(path, O_RDONLY | O_CLOEXEC)
-        guard fd >= 0 else { return "" }
-        defer { close(fd) }
-        var bytes = [UInt8](repeating: 0, count: 65_536)
-        var count = 0
-        while count < bytes.count {
-            let n = bytes.withUnsafeMutableBytes {
-                read(fd, $0.baseAddress?.advanced(by: count), $0.count - count)
-            }
-            if n <= 0 { break }
-            count += n
-        }
-        return String(decoding: bytes[..<count], as: UTF8.self)
-    }
-
-    static func names(in path: String) -> [String] {
-        guard let directory = opendir(path) else { return [] }
-        defer { closedir(directory) }
-        var names: [String] = []
-        while let entry = readdir(directory) {
-            let name = withUnsafePointer(to: &entry.pointee.d_name) { raw in
-                raw.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names
+        String(decoding: (try? SystemFile.read(path, limit: 65_535)) ?? [], as: UTF8.self)
     }
 
     /// The values for the metrics. Those that only /proc has are left out if it is missing.
@@ -47,7 +22,7 @@ enum ProcessReader {
         if let start = field(19), let boot = bootTime() { snapshot.startTime = boot + start / ticks }
         snapshot.virtualMemory = field(20)
         snapshot.residentMemory = field(21).map { $0 * page }
-        let files = names(in: "/proc/self/fd").count
+        let files = SystemFile.names(in: "/proc/self/fd").count
         if files > 0 { snapshot.openFiles = Double(files) }
         snapshot.maxFiles = limit(RLIMIT_NOFILE)
         snapshot.virtualMemoryMax = limit(RLIMIT_AS)

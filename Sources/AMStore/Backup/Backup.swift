@@ -150,7 +150,7 @@ package struct Backup {
 
     /// Removes this user's temporary copies that are more than an hour old. Killed backups leave them behind.
     private static func removeAbandoned(in parent: String) {
-        for name in FileCalls.names(in: parent) where name.hasPrefix(temporaryPrefix) {
+        for name in SystemFile.names(in: parent) where name.hasPrefix(temporaryPrefix) {
             var status = stat()
             guard lstat(parent + "/" + name, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
                 status.st_uid == geteuid(), Int64(status.st_mtim.tv_sec) < SystemClock.wall().seconds - 3600
@@ -168,7 +168,7 @@ package struct Backup {
     }
 
     private static func remove(_ copy: StorageDirectory) {
-        copy.remove(FileCalls.names(in: copy.path))
+        copy.remove(SystemFile.names(in: copy.path))
         rmdir(copy.path)
     }
 }

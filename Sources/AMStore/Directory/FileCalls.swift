@@ -22,20 +22,6 @@ enum FileCalls {
         return Int(min(Double(volume.f_bavail) * Double(volume.f_frsize), 1e18))
     }
 
-    /// The names in a directory; none if it cannot be read. Sorted.
-    static func names(in directory: String) -> [String] {
-        guard let entries = opendir(directory) else { return [] }
-        defer { closedir(entries) }
-        var names: [String] = []
-        while let entry = readdir(entries) {
-            let name = withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
-                String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-            }
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names.sorted()
-    }
-
     /// Calls fsync. Succeeds for descriptors that do not support it, such as pipes.
     static func synchronize(_ descriptor: CInt, named name: String) throws(FileFailure) {
         guard fsync(descriptor) == 0 || errno == EINVAL || errno == ENOTSUP else {

@@ -1,4 +1,5 @@
 import AMCore
+import AMSystem
 import AMText
 import Glibc
 
@@ -226,20 +227,7 @@ extension StorageDirectory {
             if try certainlyHas(name + ending) { try rename(name + ending, to: aside + ending) }
         }
         try synchronize()
-        remove(AsideName.surplus(of: name, new: aside, among: names))
+        remove(AsideName.surplus(of: name, new: aside, among: SystemFile.names(in: path).sorted()))
         return isThere ? aside : nil
-    }
-
-    /// The names in the directory, sorted; none if it cannot be listed.
-    private var names: [String] {
-        guard let directory = opendir(path) else { return [] }
-        defer { closedir(directory) }
-        var names: [String] = []
-        while let entry = readdir(directory) {
-            // Read the name through a pointer, because the entry may be allocated shorter than `dirent`.
-            let name = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
-            names.append(String(cString: name.assumingMemoryBound(to: CChar.self)))
-        }
-        return names.sorted()
     }
 }

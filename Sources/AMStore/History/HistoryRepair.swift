@@ -1,4 +1,5 @@
 import AMCore
+import AMSystem
 import AMText
 import CSQLite
 import Glibc
@@ -215,7 +216,8 @@ struct HistoryRepair {
     /// need its space.
     /// - Returns: The new name of the damaged file, or nil if it was deleted.
     private func replaceFile(at now: Timestamp) throws(SQLiteFailure) -> String? {
-        directory.remove(FileCalls.names(in: directory.path).filter { $0.hasPrefix(Self.name + ".damaged-") })
+        directory.remove(
+            SystemFile.names(in: directory.path).filter { $0.hasPrefix(Self.name + ".damaged-") })
         let aside = AsideName.free(for: Self.name, at: now, isTaken: directory.has)
         for ending in ["-wal", ""] where directory.has(Self.name + ending) {
             try rename(Self.name + ending, to: aside + ending)
