@@ -1,14 +1,7 @@
 internal import CCrypto
 
-/// Unpredictable random numbers from the system's libcrypto, for seeds and session secrets. Rules about
-/// alerts use a seeded generator instead.
-package struct SecureRandom: RandomNumberGenerator, Sendable {
-    package init() {}
-
-    package mutating func next() -> UInt64 {
-        SecureRandom.bytes(8).reduce(0) { $0 << 8 | UInt64($1) }
-    }
-
+/// Unpredictable bytes from the system's libcrypto, for tokens and nonces.
+package enum SecureRandom {
     package static func bytes(_ count: Int) -> [UInt8] {
         var out = [UInt8](repeating: 0, count: count)
         guard count > 0 else { return out }

@@ -56,7 +56,7 @@ package enum GoNumber {
 
     /// The shortest digits of a positive finite number, without leading or trailing zeros, and the position
     /// of the decimal point, counted from the first digit.
-    package static func decimal(_ value: Double) -> (digits: [UInt8], point: Int) {
+    private static func decimal(_ value: Double) -> (digits: [UInt8], point: Int) {
         var digits: [UInt8] = []
         var point = 0
         var seenPoint = false

@@ -64,21 +64,6 @@ package enum GoUTF8 {
 
     /// Appends a scalar as UTF-8, or U+FFFD if the value is not a Unicode scalar.
     package static func append(_ value: UInt32, to out: inout [UInt8]) {
-        switch value {
-        case 0..<0x80: out.append(UInt8(value))
-        case 0x80..<0x800:
-            out.append(UInt8(0xC0 | value >> 6))
-            out.append(UInt8(0x80 | value & 0x3F))
-        case 0x800..<0xD800, 0xE000..<0x10000:
-            out.append(UInt8(0xE0 | value >> 12))
-            out.append(UInt8(0x80 | value >> 6 & 0x3F))
-            out.append(UInt8(0x80 | value & 0x3F))
-        case 0x10000...0x10FFFF:
-            out.append(UInt8(0xF0 | value >> 18))
-            out.append(UInt8(0x80 | value >> 12 & 0x3F))
-            out.append(UInt8(0x80 | value >> 6 & 0x3F))
-            out.append(UInt8(0x80 | value & 0x3F))
-        default: out.append(contentsOf: [0xEF, 0xBF, 0xBD])
-        }
+        UTF8.encode(Unicode.Scalar(value) ?? "\u{FFFD}") { out.append($0) }
     }
 }

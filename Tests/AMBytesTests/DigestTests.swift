@@ -58,8 +58,7 @@ import Testing
     @Test func `random bytes differ, and the comparison finds it`() {
         let a = SecureRandom.bytes(32)
         let b = SecureRandom.bytes(32)
-        var random = SecureRandom()
-        let numbers = Set((0..<100).map { _ in random.next() })
+        let numbers = Set((0..<100).map { _ in SecureRandom.bytes(8) })
         let equal = [
             Digest.equalInConstantTime(a, a), Digest.equalInConstantTime(a, b),
             Digest.equalInConstantTime(a, Array(a.dropLast())),

@@ -28,7 +28,7 @@ struct ForbiddenAPI: Sendable {
         },
         ForbiddenAPI(
             name: "SystemRandomNumberGenerator", instead: "`SeededRandom`",
-            except: ["Sources/AMBytes/SecureRandom.swift", "Sources/AMServer/"], isAllowedInTests: true
+            except: ["Sources/AMServer/"], isAllowedInTests: true
         ) { _ in true },
         ForbiddenAPI(
             name: "Task", instead: "`Tasks`, which works without /proc",

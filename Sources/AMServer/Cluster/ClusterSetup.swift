@@ -124,7 +124,7 @@ struct ClusterSetup {
     }
 
     private static func name(_ options: ClusterOptions, _ started: Timestamp) -> NodeName {
-        var generator = SecureRandom()
+        var generator = SystemRandomNumberGenerator()
         let name = options.peerName.isEmpty ? ULID.make(at: started, using: &generator) : options.peerName
         return NodeName(options.namePrefix + name)
     }

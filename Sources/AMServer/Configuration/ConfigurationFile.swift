@@ -191,7 +191,7 @@ struct ConfigurationFile: Sendable {
     private func ackKeysOfShadow() throws(LoadFailure) -> AckKeys {
         let hasFile = (try? FileAccess.system.read(options.ackKeyFile)) != nil
         if hasFile, let keys = try readAckKeys() { return keys }
-        var generator = SecureRandom()
+        var generator = SystemRandomNumberGenerator()
         do throws(AckKeys.Invalid) {
             return try AckKeys(file: (0..<64).map { _ in UInt8.random(in: 0x41...0x5A, using: &generator) })
         } catch {

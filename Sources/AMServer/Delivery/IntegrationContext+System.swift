@@ -39,7 +39,7 @@ extension IntegrationContext {
                 now: { SystemClock.now().wall },
                 variable: { ProcessEnvironment.variable($0) },
                 randomSource: {
-                    var generator = SecureRandom()
+                    var generator = SystemRandomNumberGenerator()
                     return generator.next()
                 },
                 pause: { await Tasks.sleep(for: .milliseconds(Int64($0))) }))

@@ -33,7 +33,7 @@ struct RequestTrace: Sendable {
     /// Returns nil if the request is not sampled. A `traceparent` header overrides the sampling fraction.
     init?(_ request: HTTPRequest, _ route: WebRoute, _ exporter: SpanExporter) {
         guard let fraction = exporter.samplingFraction else { return nil }
-        var random = SecureRandom()
+        var random = SystemRandomNumberGenerator()
         let parent = request.headers["traceparent"].flatMap(TraceContext.init(traceparent:))
         let context = parent?.child(using: &random) ?? TraceContext(sampling: fraction, using: &random)
         guard context.isSampled else { return nil }

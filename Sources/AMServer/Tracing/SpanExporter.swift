@@ -164,7 +164,7 @@ final class SpanExporter: Sendable {
 extension TraceContext {
     /// Begins a span below this one, now.
     func begin(_ name: String, _ kind: TraceSpan.Kind = .internal) -> TraceSpan {
-        var random = SecureRandom()
+        var random = SystemRandomNumberGenerator()
         var span = TraceSpan(name, child(using: &random), parent: self, at: SystemClock.wall())
         span.kind = kind
         return span

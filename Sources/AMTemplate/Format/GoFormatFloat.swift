@@ -1,11 +1,12 @@
 import AMText
+private import CPure
 
 /// Formats floating-point numbers like Go's strconv, with an optional precision and exact rounding.
 /// Source: Go strconv.AppendFloat.
 enum GoFormatFloat {
     /// Appends a number in the form of a verb, one of `e E f g G b x X`, with a minus sign if it is negative.
-    /// Without a precision, it has the fewest digits that parse to the same number.
-    /// The precision must not be negative.
+    /// Without a precision, it has the fewest digits that parse to the same number. `e`, `E` and `f` need a
+    /// precision, which must not be negative.
     static func append(_ value: Double, verb: Unicode.Scalar, precision: Int?, to out: inout [UInt8]) {
         if value.isNaN { return out.append(contentsOf: "NaN".utf8) }
         if value.isInfinite { return out.append(contentsOf: (value < 0 ? "-Inf" : "+Inf").utf8) }
@@ -14,77 +15,22 @@ enum GoFormatFloat {
         switch verb {
         case "b": appendBinary(size, to: &out)
         case "x", "X": appendHex(size, isUpper: verb == "X", precision: precision, to: &out)
-        case "f": appendFixed(size, precision: precision, to: &out)
-        case "e", "E": appendScientific(size, mark: verb, precision: precision, to: &out)
-        default: appendGeneral(size, mark: verb == "G" ? "E" : "e", precision: precision, to: &out)
+        default: appendDecimal(size, verb: verb, precision: precision, to: &out)
         }
     }
 
-    private static func appendFixed(_ size: Double, precision: Int?, to out: inout [UInt8]) {
-        var digits = DecimalExpansion(size, isShortest: precision == nil)
-        if let precision { digits.round(to: digits.point + precision) }
-        appendPlain(digits, fraction: precision ?? max(digits.digits.count - digits.point, 0), to: &out)
-    }
-
-    private static func appendScientific(
-        _ size: Double, mark: Unicode.Scalar, precision: Int?, to out: inout [UInt8]
+    /// With a precision, Go's decimal verbs write the same as those of C.
+    private static func appendDecimal(
+        _ size: Double, verb: Unicode.Scalar, precision: Int?, to out: inout [UInt8]
     ) {
-        var digits = DecimalExpansion(size, isShortest: precision == nil)
-        if let precision { digits.round(to: precision + 1) }
-        appendPower(digits, fraction: precision ?? max(digits.digits.count - 1, 0), mark: mark, to: &out)
-    }
-
-    private static func appendGeneral(
-        _ size: Double, mark: Unicode.Scalar, precision: Int?, to out: inout [UInt8]
-    ) {
-        var digits = DecimalExpansion(size, isShortest: precision == nil)
-        var bound = 6
-        if let precision {
-            bound = max(precision, 1)
-            digits.round(to: bound)
-            if bound > digits.digits.count && digits.digits.count >= digits.point {
-                bound = digits.digits.count
-            }
+        guard let precision else {
+            let text: String = GoNumber.format(size)
+            return out.append(contentsOf: (verb == "G" ? text.uppercased() : text).utf8)
         }
-        let exponent = digits.digits.isEmpty ? -1 : digits.point - 1
-        if exponent < -4 || exponent >= bound {
-            return appendPower(digits, fraction: digits.digits.count - 1, mark: mark, to: &out)
-        }
-        appendPlain(digits, fraction: max(digits.digits.count - digits.point, 0), to: &out)
-    }
-
-    /// Appends `123.450`.
-    private static func appendPlain(_ digits: DecimalExpansion, fraction: Int, to out: inout [UInt8]) {
-        let zero = UInt8(ascii: "0")
-        if digits.point > 0 {
-            out.append(contentsOf: digits.digits.prefix(digits.point))
-            let missing = max(digits.point - digits.digits.count, 0)
-            out.append(contentsOf: repeatElement(zero, count: missing))
-        } else {
-            out.append(zero)
-        }
-        guard fraction > 0 else { return }
-        out.append(UInt8(ascii: "."))
-        let leading = min(max(-digits.point, 0), fraction)
-        out.append(contentsOf: repeatElement(zero, count: leading))
-        let shown = digits.digits.dropFirst(max(digits.point, 0)).prefix(fraction - leading)
-        out.append(contentsOf: shown)
-        out.append(contentsOf: repeatElement(zero, count: fraction - leading - shown.count))
-    }
-
-    /// Appends `1.2345e+02`.
-    private static func appendPower(
-        _ digits: DecimalExpansion, fraction: Int, mark: Unicode.Scalar, to out: inout [UInt8]
-    ) {
-        let zero = UInt8(ascii: "0")
-        out.append(digits.digits.first ?? zero)
-        if fraction > 0 {
-            out.append(UInt8(ascii: "."))
-            let shown = digits.digits.dropFirst().prefix(fraction)
-            out.append(contentsOf: shown)
-            out.append(contentsOf: repeatElement(zero, count: fraction - shown.count))
-        }
-        appendExponent(digits.digits.isEmpty ? 0 : digits.point - 1, mark: mark, minimum: 2, to: &out)
+        // The largest number has 309 digits before its point.
+        var text = [UInt8](repeating: 0, count: precision + 320)
+        let length: Int32 = am_format_double(&text, precision + 320, verb.value, Int32(precision), size)
+        out.append(contentsOf: text.prefix(max(Int(length), 0)))
     }
 
     private static func appendExponent(
@@ -141,7 +87,7 @@ enum GoFormatFloat {
     }
 
     /// The number as an integer mantissa and a power of two.
-    static func parts(_ size: Double) -> (mantissa: UInt64, exponent: Int) {
+    private static func parts(_ size: Double) -> (mantissa: UInt64, exponent: Int) {
         let biased = Int(size.exponentBitPattern)
         // Subnormal numbers have no hidden bit.
         if biased == 0 { return (size.significandBitPattern, -1074) }

@@ -1,33 +1,19 @@
 import AMText
+private import CPure
 
 extension TemplateText {
     /// Calls `body` with the offset of each occurrence of `part`, until it returns false. Occurrences do not
     /// overlap. As in Go, an empty `part` occurs before each character and at the end.
     ///
-    /// The time is linear, because both strings may come from an alert.
-    /// Source: Knuth, Morris and Pratt, "Fast pattern matching in strings".
+    /// glibc's `memmem` takes linear time, which matters because both strings may come from an alert.
     func forEachOffset(of part: TemplateText, _ body: (Int) -> Bool) {
         guard part.count <= count else { return }
-        let wanted = part.bytes
+        let wanted: [UInt8] = Array(part.bytes)
         if wanted.isEmpty { return forEachCharacterBoundary(body) }
-        // For each prefix of `wanted`, the length of the longest shorter prefix that it ends with.
-        var borders: [Int32] = [0]
-        func matchLength(after byte: UInt8, from previous: Int) -> Int {
-            var length = previous
-            while length > 0, wanted[length] != byte { length = Int(borders[length - 1]) }
-            return wanted[length] == byte ? length + 1 : 0
-        }
-        for index in 1..<wanted.count {
-            let length = matchLength(after: wanted[index], from: Int(borders[index - 1]))
-            borders.append(Int32(length))
-        }
         withBytes { bytes in
-            var length = 0
-            for index in bytes.indices {
-                length = matchLength(after: bytes[index], from: length)
-                guard length == wanted.count else { continue }
-                guard body(index + 1 - length) else { return }
-                length = 0
+            var offset: Int = am_find(bytes.baseAddress, bytes.count, 0, wanted, wanted.count)
+            while offset >= 0, body(offset) {
+                offset = am_find(bytes.baseAddress, bytes.count, offset + wanted.count, wanted, wanted.count)
             }
         }
     }
