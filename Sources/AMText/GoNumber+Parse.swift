@@ -67,7 +67,7 @@ extension GoNumber {
     private static func isFloat(_ text: [UInt8]) -> Bool {
         let hex = isHex(text)
         var rest = hex ? withoutSign(text).dropFirst(2) : withoutSign(text)
-        let isDigit: (UInt8) -> Bool = { hex ? hexDigit($0) != nil : $0 &- UInt8(ascii: "0") < 10 }
+        let isDigit: (UInt8) -> Bool = { hex ? $0.isASCIIHexDigit : $0.isASCIIDigit }
         let whole = rest.prefix(while: isDigit)
         rest = rest.dropFirst(whole.count)
         var count = whole.count
@@ -80,14 +80,14 @@ extension GoNumber {
         guard let mark = rest.first else { return !hex }
         guard mark | 0x20 == (hex ? UInt8(ascii: "p") : UInt8(ascii: "e")) else { return false }
         let exponent = withoutSign(Array(rest.dropFirst()))
-        return !exponent.isEmpty && exponent.allSatisfy { $0 &- UInt8(ascii: "0") < 10 }
+        return !exponent.isEmpty && exponent.allSatisfy { $0.isASCIIDigit }
     }
 
     /// Whether each underscore is between two digits, or between the prefix and a digit.
     private static func hasValidUnderscores(_ text: [UInt8]) -> Bool {
         let body = Array(withoutSign(text))
         let hex = isHex(text)
-        let isDigit: (UInt8) -> Bool = { hex ? hexDigit($0) != nil : $0 &- UInt8(ascii: "0") < 10 }
+        let isDigit: (UInt8) -> Bool = { hex ? $0.isASCIIHexDigit : $0.isASCIIDigit }
         for (i, byte) in body.enumerated() where byte == UInt8(ascii: "_") {
             guard i > 0, i + 1 < body.count, isDigit(body[i + 1]) else { return false }
             let before = body[i - 1]

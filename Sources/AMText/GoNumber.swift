@@ -25,7 +25,7 @@ package enum GoNumber {
         if value.magnitude < 1e6 {
             // Most numbers are small integers, which have the same text in every form.
             let whole = UInt64(value.magnitude)
-            if Double(whole) == value.magnitude { return JSONWriter.decimal(whole, to: &out) }
+            if Double(whole) == value.magnitude { return DecimalDigits.append(whole, to: &out) }
         }
         let (digits, point) = decimal(value.magnitude)
         let exponent = point - 1
@@ -37,8 +37,7 @@ package enum GoNumber {
             }
             out.append(UInt8(ascii: "e"))
             out.append(UInt8(ascii: exponent < 0 ? "-" : "+"))
-            if abs(exponent) < 10 && exponentDigits > 1 { out.append(UInt8(ascii: "0")) }
-            return JSONWriter.decimal(UInt64(abs(exponent)), to: &out)
+            return DecimalDigits.append(UInt64(abs(exponent)), minimum: exponentDigits, to: &out)
         }
         if point <= 0 {
             out.append(contentsOf: "0.".utf8)

@@ -80,7 +80,7 @@ extension Quote {
         guard from + digits <= end else { return nil }
         var value: UInt32 = 0
         for byte in literal[from..<from + digits] {
-            guard let digit = hexDigit(byte), digit < radix else { return nil }
+            guard let digit = byte.hexDigitValue, digit < radix else { return nil }
             value = value &* radix | digit
         }
         return value

@@ -1,5 +1,3 @@
-private let hexDigits = Array("0123456789abcdef".utf8)
-
 /// Go's string literals.
 package enum Quote {
     /// The text as a string literal of Go in double quotes, like `%q` prints it.
@@ -109,7 +107,7 @@ package enum Quote {
         out.append(UInt8(ascii: "\\"))
         out.append(UInt8(ascii: letter))
         for digit in stride(from: digits - 1, through: 0, by: -1) {
-            out.append(hexDigits[Int(value >> UInt32(4 * digit) & 15)])
+            out.append(UInt8.hexDigit(value >> UInt32(4 * digit)))
         }
     }
 

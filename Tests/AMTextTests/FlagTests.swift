@@ -165,7 +165,7 @@ func `the command line of a client is parsed like kingpin`(line: String, expecte
     #expect(outcome(client(), line) == expected)
 }
 
-@Test func `the help has two columns and even lines`() throws {
+@Test func `the help has two columns and wrapped lines`() throws {
     var program = Command<Options>("prog", help: "Does things.\n\n\tindented\n\t\tmore")
     program.flags = [
         .string(
@@ -207,13 +207,13 @@ func `the command line of a client is parsed like kingpin`(line: String, expecte
                                          --help-long and --help-man).
               --config.file="/etc/prometheus/alertmanager.yml"\("  ")
                                          Configuration file name.
-              --[no-]log.silences        Enable logging silences. If it is enabled,
-                                         the status change of silence will be logged
+              --[no-]log.silences        Enable logging silences. If it is enabled, the
+                                         status change of silence will be logged
               --alerts.per-alertname-limit=0\("  ")
-                                         Maximum number of alerts per alertname.
-                                         If negative or zero, no limit is set.
-              --web.config.file=""       Path to configuration file that can
-                                         enable TLS or authentication. See:
+                                         Maximum number of alerts per alertname. If
+                                         negative or zero, no limit is set.
+              --web.config.file=""       Path to configuration file that can enable TLS
+                                         or authentication. See:
                                          https://github.com/prometheus/exporter-toolkit/blob/master/docs/web-configuration.md
               --[no-]web.systemd-socket  Use systemd socket activation listeners instead
                                          of port listeners (Linux only).

@@ -1,3 +1,5 @@
+import AMText
+
 package enum HeaderName {
     /// The canonical form of a name, `Content-Type`; an invalid name stays as it is.
     /// Source: Go net/textproto CanonicalMIMEHeaderKey.
@@ -16,10 +18,7 @@ package enum HeaderName {
     }
 
     private static func isToken(_ byte: UInt8) -> Bool {
-        switch byte {
-        case 0x30...0x39, 0x41...0x5A, 0x61...0x7A: true
-        default: "!#$%&'*+-.^_`|~".utf8.contains(byte)
-        }
+        byte.isASCIIAlphanumeric || "!#$%&'*+-.^_`|~".utf8.contains(byte)
     }
 
     /// Headers that `http_headers` must not set.

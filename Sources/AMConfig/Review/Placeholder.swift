@@ -138,15 +138,11 @@ private struct PlaceholderReader {
         guard isCapital(range), range.count > 2 else { return nil }
         // `%C3%A4` and the like are escaped characters of a URL.
         let behind = bytes[(end + 1)...].prefix(2)
-        let isEscape = behind.count == 2 && behind.allSatisfy { Self.isHexadecimal($0) }
+        let isEscape = behind.count == 2 && behind.allSatisfy { $0.isASCIIHexDigit }
         if bytes[at] == UInt8(ascii: "%") && isEscape && !isWhole { return nil }
         let isLoose = purpose == .address || purpose == .name
         guard isLoose || isMeaningful(range) && (isWhole || purpose == .prose) else { return nil }
         return found(at..<end + 1)
-    }
-
-    private static func isHexadecimal(_ byte: UInt8) -> Bool {
-        (0x30...0x39).contains(byte) || (0x61...0x66).contains(byte | 0x20)
     }
 
     /// The delimiters of variables in deployment tools.

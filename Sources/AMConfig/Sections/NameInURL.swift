@@ -31,9 +31,6 @@ enum NameInURL {
     }
 
     private static func isAllowed(_ byte: UInt8) -> Bool {
-        switch Unicode.Scalar(byte) {
-        case "a"..."z", "A"..."Z", "0"..."9", "_", "-", ".": true
-        default: false
-        }
+        byte.isASCIIAlphanumeric || "_-.".utf8.contains(byte)
     }
 }

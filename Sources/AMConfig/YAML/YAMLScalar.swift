@@ -1,4 +1,5 @@
 import AMBytes
+import AMText
 
 /// The type of a scalar, with its value.
 enum YAMLScalar: Sendable, Hashable {
@@ -155,14 +156,13 @@ extension YAMLScalar {
     /// A decimal float, `[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?`.
     private static func float(_ text: String) -> YAMLScalar? {
         var rest = Substring(text).utf8
-        func isDigit(_ byte: UInt8) -> Bool { byte >= 0x30 && byte <= 0x39 }
         func skipSign() {
             if let sign = rest.first, sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") {
                 rest.removeFirst()
             }
         }
         func skipDigits() -> Int {
-            let tail = rest.drop(while: isDigit)
+            let tail = rest.drop(while: \.isASCIIDigit)
             defer { rest = tail }
             return rest.count - tail.count
         }

@@ -28,24 +28,7 @@ enum SocketAddress {
     /// Formats the bytes of a sockaddr_in or sockaddr_in6 as `1.2.3.4:80` or `[::1]:80`. Returns an empty
     /// string for other families.
     static func text(_ bytes: [UInt8]) -> String {
-        bytes.withUnsafeBytes { raw -> String in
-            guard raw.count >= MemoryLayout<sockaddr_in>.size else { return "" }
-            let family = Int32(raw.loadUnaligned(as: sa_family_t.self))
-            var buffer = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-            let port = UInt16(bigEndian: raw.loadUnaligned(fromByteOffset: 2, as: UInt16.self))
-            let start: Int
-            switch family {
-            case AF_INET: start = 4
-            case AF_INET6 where raw.count >= MemoryLayout<sockaddr_in6>.size: start = 8
-            default: return ""
-            }
-            let address = UnsafeRawBufferPointer(rebasing: raw[start...]).baseAddress
-            guard let address, inet_ntop(family, address, &buffer, socklen_t(buffer.count)) != nil else {
-                return ""
-            }
-            let host = String(
-                decoding: buffer.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
-            return family == AF_INET ? "\(host):\(port)" : "[\(host)]:\(port)"
-        }
+        guard let address = bytes.withUnsafeBytes({ ip($0) }) else { return "" }
+        return Endpoint(address, UInt16(bytes[2]) << 8 | UInt16(bytes[3])).description
     }
 }

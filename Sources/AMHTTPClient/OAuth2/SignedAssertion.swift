@@ -78,17 +78,12 @@ enum SignedAssertion {
         return String(decoding: out, as: UTF8.self)
     }
 
-    /// A random UUID. Source: RFC 9562 §5.4.
+    /// A random UUID.
     static func uniqueNumber() -> String {
-        var bytes = SecureRandom.bytes(16)
-        bytes[6] = bytes[6] & 0x0F | 0x40
-        bytes[8] = bytes[8] & 0x3F | 0x80
-        let hex = Array(Hex.encode(bytes))
-        var text = ""
-        for (index, digit) in hex.enumerated() {
-            if [8, 12, 16, 20].contains(index) { text.append("-") }
-            text.append(digit)
+        SecureRandom.bytes(16).withUnsafeBytes {
+            UUIDText.make(
+                high: $0.loadUnaligned(as: UInt64.self),
+                low: $0.loadUnaligned(fromByteOffset: 8, as: UInt64.self))
         }
-        return text
     }
 }

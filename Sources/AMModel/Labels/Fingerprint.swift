@@ -1,3 +1,5 @@
+import AMText
+
 /// The identity of a label set: 64-bit FNV-1a over name, 0xFF, value, 0xFF of each label in name order.
 /// Source: Prometheus' model.LabelSet.Fingerprint.
 @usableFromInline
@@ -38,21 +40,8 @@ extension Fingerprint: CustomStringConvertible {
     /// Exactly 16 lower-case hexadecimal digits.
     @usableFromInline package var description: String {
         String(unsafeUninitializedCapacity: 16) { digits in
-            for i in 0..<16 {
-                let nibble = UInt8(truncatingIfNeeded: rawValue >> UInt64(60 - 4 * i)) & 0xF
-                digits[i] = nibble < 10 ? 0x30 + nibble : 0x57 + nibble
-            }
+            for i in 0..<16 { digits[i] = UInt8.hexDigit(rawValue >> UInt64(60 - 4 * i)) }
             return 16
-        }
-    }
-}
-
-extension UInt8 {
-    /// Whether this is an ASCII digit or a letter from a to f in either case.
-    var isASCIIHexDigit: Bool {
-        switch self {
-        case 0x30...0x39, 0x41...0x46, 0x61...0x66: true
-        default: false
         }
     }
 }

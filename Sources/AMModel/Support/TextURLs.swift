@@ -1,3 +1,5 @@
+import AMText
+
 /// Finds the URLs in prose, so that escaping and shortening leave them whole.
 ///
 /// A URL may contain unencoded brackets, quotes, pipes and asterisks, because links to Kibana, Grafana and
@@ -12,7 +14,7 @@ package enum TextURLs {
     /// The end of the URL that begins at `start`, or nil if none begins there.
     package static func end(ofURLAt start: Int, in bytes: [UInt8]) -> Int? {
         let before: UInt8 = start > 0 ? bytes[start - 1] : 0x20
-        guard bytes[start] == UInt8(ascii: "h"), !isAlphanumeric(before),
+        guard bytes[start] == UInt8(ascii: "h"), !before.isASCIIAlphanumeric,
             schemes.contains(where: { bytes[start...].starts(with: $0) })
         else { return nil }
         var (end, openBrackets) = (start, 0)
@@ -95,9 +97,5 @@ package enum TextURLs {
             end -= 1
         }
         return end
-    }
-
-    private static func isAlphanumeric(_ byte: UInt8) -> Bool {
-        (0x30...0x39).contains(byte) || (0x61...0x7A).contains(byte | 0x20)
     }
 }

@@ -35,8 +35,8 @@ enum FormFields {
     private static func unescaped(_ text: ArraySlice<UInt8>) -> String {
         var (rest, out) = (text, [UInt8]())
         while let byte = rest.popFirst() {
-            if byte == UInt8(ascii: "%"), let high = rest.first.flatMap(hexDigit),
-                let low = rest.dropFirst().first.flatMap(hexDigit)
+            if byte == UInt8(ascii: "%"), let high = rest.first.flatMap(\.hexDigitValue),
+                let low = rest.dropFirst().first.flatMap(\.hexDigitValue)
             {
                 out.append(UInt8(high << 4 | low))
                 rest.removeFirst(2)

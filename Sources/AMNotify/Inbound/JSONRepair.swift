@@ -24,7 +24,9 @@ enum JSONRepair {
 
     private static func beginsWithEscape(_ text: ArraySlice<UInt8>) -> Bool {
         guard let letter = text.first else { return false }
-        if letter == UInt8(ascii: "u") { return text.dropFirst().prefix(4).compactMap(hexDigit).count == 4 }
+        if letter == UInt8(ascii: "u") {
+            return text.dropFirst().prefix(4).compactMap(\.hexDigitValue).count == 4
+        }
         return #""\/bfnrt"#.utf8.contains(letter)
     }
 }

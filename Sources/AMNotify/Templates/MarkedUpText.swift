@@ -1,4 +1,5 @@
 internal import AMModel
+internal import AMText
 
 /// A rendered text that can be cut without breaking its markup. Reading it takes linear time.
 struct MarkedUpText {
@@ -132,7 +133,7 @@ extension MarkedUpText {
     }
 
     private func endOfTag(at start: Int, isHTML: Bool) -> Int? {
-        guard let first = bytes[(start + 1)...].first, Self.isLetter(first) || first == UInt8(ascii: "/")
+        guard let first = bytes[(start + 1)...].first, first.isASCIILetter || first == UInt8(ascii: "/")
         else { return nil }
         guard isHTML else { return endOfBrackets(at: start, closer: UInt8(ascii: ">")) }
         let last: Int? = bytes[(start + 1)...].firstIndex { "<>".utf8.contains($0) }
@@ -165,10 +166,8 @@ extension MarkedUpText {
 
     private func endOfEntity(at start: Int) -> Int? {
         let name: ArraySlice<UInt8> = bytes[(start + 1)...].prefix(10).prefix {
-            Self.isLetter($0) || (0x30...0x39).contains($0) || $0 == UInt8(ascii: "#")
+            $0.isASCIIAlphanumeric || $0 == UInt8(ascii: "#")
         }
         return bytes[name.endIndex...].first == UInt8(ascii: ";") ? name.endIndex + 1 : nil
     }
-
-    private static func isLetter(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte | 0x20) }
 }

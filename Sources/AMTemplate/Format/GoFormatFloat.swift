@@ -50,7 +50,6 @@ enum GoFormatFloat {
 
     /// Appends `0x1.8p+01`; a precision rounds to the nearest, halves to even.
     private static func appendHex(_ size: Double, isUpper: Bool, precision: Int?, to out: inout [UInt8]) {
-        let letters = Array((isUpper ? "0123456789ABCDEF" : "0123456789abcdef").utf8)
         var (mantissa, exponent) = parts(size)
         exponent = mantissa == 0 ? 0 : exponent + 52
         // Shifts the mantissa so that bit 60 is the digit before the point. The 60 bits below it are 15 hex
@@ -79,7 +78,7 @@ enum GoFormatFloat {
         if precision.map({ $0 > 0 }) ?? (mantissa != 0) { out.append(UInt8(ascii: ".")) }
         var count = 0
         while precision.map({ count < $0 }) ?? (mantissa != 0) {
-            out.append(letters[Int(mantissa >> 60)])
+            out.append(UInt8.hexDigit(mantissa >> 60, isUpper: isUpper))
             mantissa <<= 4
             count += 1
         }

@@ -74,14 +74,13 @@ extension GoFormatPrinter {
         let count = min(flags.precision ?? .max, text.count)
         let each = 2 + (flags.space ? 1 : 0) + (flags.space && flags.sharp ? 2 : 0)
         guard hasCapacity(for: count * each) else { return }
-        let digits = Array((isUpper ? "0123456789ABCDEF" : "0123456789abcdef").utf8)
         let start = out.count
         text.withBytes { bytes in
             for (index, byte) in bytes.prefix(count).enumerated() {
                 if index > 0 && flags.space { put(" ") }
                 if flags.sharp && (index == 0 || flags.space) { isUpper ? put("0X") : put("0x") }
-                out.append(digits[Int(byte >> 4)])
-                out.append(digits[Int(byte & 15)])
+                out.append(UInt8.hexDigit(byte >> 4, isUpper: isUpper))
+                out.append(UInt8.hexDigit(byte, isUpper: isUpper))
             }
         }
         pad(from: start)

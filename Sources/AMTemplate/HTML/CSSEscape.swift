@@ -17,7 +17,7 @@ enum CSSEscape {
             // A backslash at the very end is dropped.
             guard i + 1 < bytes.count else { break }
             i += 1
-            guard HTMLNames.isHexDigit(bytes[i]) else {
+            guard bytes[i].isASCIIHexDigit else {
                 let length = max(GoUTF8.sequenceLength(bytes, at: i), 1)
                 out.append(contentsOf: bytes[i..<i + length])
                 i += length
@@ -35,11 +35,8 @@ enum CSSEscape {
     ) -> Int {
         var i = from
         var value: UInt32 = 0
-        while i < bytes.count && i < from + 6 && HTMLNames.isHexDigit(bytes[i]) {
-            let byte = bytes[i]
-            let digit =
-                HTMLNames.isDigit(byte) ? byte - UInt8(ascii: "0") : (byte | 0x20) - UInt8(ascii: "a") + 10
-            value = value << 4 | UInt32(digit)
+        while i < bytes.count, i < from + 6, let digit = bytes[i].hexDigitValue {
+            value = value << 4 | digit
             i += 1
         }
         if value > 0x10FFFF {

@@ -55,14 +55,8 @@ enum HTMLEntities {
         if isHex { i += 1 }
         // Go computes in 32 bits and ignores overflow.
         var value: Int32 = 0
-        while i < bytes.count {
-            let byte = bytes[i]
-            var digit = Int32(byte &- UInt8(ascii: "0"))
-            if !HTMLNames.isDigit(byte) {
-                guard isHex, HTMLNames.isHexDigit(byte) else { break }
-                digit = Int32((byte | 0x20) - UInt8(ascii: "a")) + 10
-            }
-            value = value &* (isHex ? 16 : 10) &+ digit
+        while i < bytes.count, let digit = bytes[i].hexDigitValue, isHex || digit < 10 {
+            value = value &* (isHex ? 16 : 10) &+ Int32(digit)
             i += 1
         }
         if i < bytes.count && bytes[i] == UInt8(ascii: ";") { i += 1 }
@@ -94,9 +88,7 @@ enum HTMLEntities {
     /// - Returns: The position after it.
     private static func decodeName(_ bytes: Bytes, from: Int, to out: inout [UInt8]) -> Int {
         var end = from + 1
-        while end < bytes.count && (HTMLNames.isLetter(bytes[end]) || HTMLNames.isDigit(bytes[end])) {
-            end += 1
-        }
+        while end < bytes.count && bytes[end].isASCIIAlphanumeric { end += 1 }
         let name = bytes[(from + 1)..<end]
         let isEnded = end < bytes.count && bytes[end] == UInt8(ascii: ";")
         // No name is longer than 40 bytes, so longer runs of letters are not looked up.

@@ -1,3 +1,5 @@
+import AMText
+
 /// Escapers for CSS.
 /// Source: Go html/template css.go; CSS Syntax Module Level 3.
 extension HTMLEscape {
@@ -21,7 +23,7 @@ extension HTMLEscape {
                 if byte == UInt8(ascii: "\\") { continue }
                 // A space separates the escape from a character that could be read as part of its code.
                 let next = i + 1 < bytes.count ? bytes[i + 1] : 0x20
-                if HTMLNames.isHexDigit(next) || HTMLNames.isSpace(next) { out.append(0x20) }
+                if next.isASCIIHexDigit || HTMLNames.isSpace(next) { out.append(0x20) }
                 if out.count > value.limit { break }
             }
             return TemplateText(out)

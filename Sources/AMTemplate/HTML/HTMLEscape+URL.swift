@@ -1,8 +1,8 @@
+import AMText
+
 /// Escapers for URLs.
 /// Source: Go html/template url.go; RFC 3986 §2.
 extension HTMLEscape {
-    private static let hexDigits = Array("0123456789abcdef".utf8)
-
     /// For the start of a URL. Rejects schemes that could run a script.
     static func urlFilter(_ value: SafeText) -> TemplateText {
         if value.kind == .url { return value.text }
@@ -51,9 +51,7 @@ extension HTMLEscape {
         let start = HTMLNames.spaceEnd(bytes, from: 0)
         let end = bytes[start...].firstIndex(where: HTMLNames.isSpace) ?? bytes.count
         let url = Bytes(rebasing: bytes[start..<end])
-        let isDescription = bytes[end...].allSatisfy {
-            HTMLNames.isSpace($0) || HTMLNames.isLetter($0) || HTMLNames.isDigit($0)
-        }
+        let isDescription = bytes[end...].allSatisfy { HTMLNames.isSpace($0) || $0.isASCIIAlphanumeric }
         guard isDescription, isSafeURL(url) else { return unsafeURL.append(to: &out) }
         out.append(contentsOf: Bytes(rebasing: bytes[..<start]))
         appendURL(url, keepsSeparators: true, to: &out, limit: limit)
@@ -101,8 +99,8 @@ extension HTMLEscape {
                 out.append(byte)
             } else {
                 out.append(UInt8(ascii: "%"))
-                out.append(hexDigits[Int(byte >> 4)])
-                out.append(hexDigits[Int(byte & 15)])
+                out.append(UInt8.hexDigit(byte >> 4))
+                out.append(UInt8.hexDigit(byte))
             }
         }
     }
@@ -112,13 +110,13 @@ extension HTMLEscape {
     @inline(always)
     private static func isKept(_ bytes: Bytes, at: Int, keepsSeparators: Bool) -> Bool {
         let byte = bytes[at]
-        if HTMLNames.isLetter(byte) || HTMLNames.isDigit(byte) { return true }
+        if byte.isASCIIAlphanumeric { return true }
         switch Unicode.Scalar(byte) {
         case "-", ".", "_", "~": return true
         case "!", "#", "$", "&", "*", "+", ",", "/", ":", ";", "=", "?", "@", "[", "]": return keepsSeparators
         case "%":
-            return keepsSeparators && at + 2 < bytes.count && HTMLNames.isHexDigit(bytes[at + 1])
-                && HTMLNames.isHexDigit(bytes[at + 2])
+            return keepsSeparators && at + 2 < bytes.count && bytes[at + 1].isASCIIHexDigit
+                && bytes[at + 2].isASCIIHexDigit
         default: return false
         }
     }

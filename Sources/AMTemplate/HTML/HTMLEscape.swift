@@ -1,3 +1,5 @@
+import AMText
+
 /// The escapers that make a string safe for one kind of context. A string that needs no escape is returned
 /// unchanged.
 /// Source: Go html/template html.go.
@@ -55,7 +57,7 @@ enum HTMLEscape {
         if value.text.isEmpty { return unsafeValue }
         let name = value.text.withBytes { HTMLNames.lowercased($0) }
         let isPlain = name.utf8.allSatisfy {
-            HTMLNames.isDigit($0) || ($0 >= UInt8(ascii: "a") && $0 <= UInt8(ascii: "z"))
+            $0.isASCIIDigit || ($0 >= UInt8(ascii: "a") && $0 <= UInt8(ascii: "z"))
         }
         guard isPlain, HTMLNames.content(ofAttribute: name) == .plain else { return unsafeValue }
         return TemplateText(name)

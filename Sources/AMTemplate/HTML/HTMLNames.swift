@@ -114,19 +114,6 @@ enum HTMLNames {
         return true
     }
 
-    @inline(always)
-    static func isLetter(_ byte: UInt8) -> Bool {
-        byte | 0x20 >= UInt8(ascii: "a") && byte | 0x20 <= UInt8(ascii: "z")
-    }
-
-    @inline(always)
-    static func isDigit(_ byte: UInt8) -> Bool { byte >= UInt8(ascii: "0") && byte <= UInt8(ascii: "9") }
-
-    @inline(always)
-    static func isHexDigit(_ byte: UInt8) -> Bool {
-        isDigit(byte) || (byte | 0x20 >= UInt8(ascii: "a") && byte | 0x20 <= UInt8(ascii: "f"))
-    }
-
     /// Whether the byte is whitespace in HTML and CSS.
     @inline(always)
     static func isSpace(_ byte: UInt8) -> Bool {
@@ -143,8 +130,8 @@ enum HTMLNames {
     /// Reads the name of a tag at `start`.
     /// - Returns: The end of the name, `start` if there is none, and the element.
     static func tagName(_ bytes: Bytes, from start: Int) -> (end: Int, element: HTMLContext.Element) {
-        guard start < bytes.count, isLetter(bytes[start]) else { return (start, .none) }
-        let isPart = { (byte: UInt8) in isLetter(byte) || isDigit(byte) }
+        guard start < bytes.count, bytes[start].isASCIILetter else { return (start, .none) }
+        let isPart = { (byte: UInt8) in byte.isASCIIAlphanumeric }
         var end = start + 1
         while end < bytes.count {
             let byte = bytes[end]

@@ -1,3 +1,5 @@
+import AMText
+
 /// Transitions in style sheets and style attributes.
 /// Source: Go html/template transition.go, css.go; CSS Syntax Module Level 3.
 extension HTMLTransition {
@@ -50,8 +52,7 @@ extension HTMLTransition {
     /// Whether an ASCII character may occur in a CSS name.
     @inline(always)
     static func isNameCharacter(_ byte: UInt8) -> Bool {
-        HTMLNames.isLetter(byte) || HTMLNames.isDigit(byte) || byte == UInt8(ascii: "-")
-            || byte == UInt8(ascii: "_")
+        byte.isASCIIAlphanumeric || byte == UInt8(ascii: "-") || byte == UInt8(ascii: "_")
     }
 
     private static func cssURLStart(_ context: HTMLContext, _ bytes: Bytes, _ start: Int) -> Step {

@@ -1,3 +1,5 @@
+import AMText
+
 /// Transitions in scripts and event attributes.
 /// Source: Go html/template transition.go, js.go; ECMA-262 §12.
 extension HTMLTransition {
@@ -109,7 +111,7 @@ extension HTMLTransition {
             var start = end - 1
             while start > 0 && bytes[start - 1] == last { start -= 1 }
             return (end - start) % 2 == 1 ? .regexp : .division
-        case ".": return end > 1 && HTMLNames.isDigit(bytes[end - 2]) ? .division : .regexp
+        case ".": return end > 1 && bytes[end - 2].isASCIIDigit ? .division : .regexp
         case ",", "<", ">", "=", "*", "%", "&", "|", "^", "?", "!", "~", "(", "[", ":", ";", "{", "}":
             return .regexp
         default:
@@ -131,8 +133,7 @@ extension HTMLTransition {
     /// Whether the byte may occur in a JavaScript name or number.
     @inline(always)
     static func isIdentifierPart(_ byte: UInt8) -> Bool {
-        HTMLNames.isLetter(byte) || HTMLNames.isDigit(byte) || byte == UInt8(ascii: "_")
-            || byte == UInt8(ascii: "$")
+        byte.isASCIIAlphanumeric || byte == UInt8(ascii: "_") || byte == UInt8(ascii: "$")
     }
 
     /// Whether U+2028 or U+2029 begins at `at`.

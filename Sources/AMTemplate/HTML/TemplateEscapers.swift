@@ -1,7 +1,5 @@
 import AMText
 
-private let upperHex = Array("0123456789ABCDEF".utf8)
-
 /// The escaping functions that templates can call.
 /// Source: Go text/template funcs.go.
 enum TemplateEscapers {
@@ -80,8 +78,8 @@ enum TemplateEscapers {
         case "\\", "'", "\"": out.append(contentsOf: [UInt8(ascii: "\\"), byte])
         case "\0"..<" ", "<", ">", "&", "=":
             out.append(contentsOf: "\\u00".utf8)
-            out.append(upperHex[Int(byte >> 4)])
-            out.append(upperHex[Int(byte & 15)])
+            out.append(UInt8.hexDigit(byte >> 4, isUpper: true))
+            out.append(UInt8.hexDigit(byte, isUpper: true))
         default: out.append(byte)
         }
     }

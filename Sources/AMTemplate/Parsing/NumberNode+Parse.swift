@@ -163,7 +163,7 @@ extension NumberNode {
         }
         var value: UInt64 = 0
         for byte in digits where byte != UInt8(ascii: "_") {
-            guard let digit = hexDigit(byte), UInt64(digit) < base else { return nil }
+            guard let digit = byte.hexDigitValue, UInt64(digit) < base else { return nil }
             let (product, isTooLarge) = value.multipliedReportingOverflow(by: base)
             let (sum, isBeyond) = product.addingReportingOverflow(UInt64(digit))
             if isTooLarge || isBeyond { return nil }
@@ -190,7 +190,7 @@ extension NumberNode {
                 isAfterDigit = false
                 isAfterUnderscore = true
             } else {
-                isAfterDigit = hexDigit(byte) != nil
+                isAfterDigit = byte.isASCIIHexDigit
                 if isAfterUnderscore && !isAfterDigit { return false }
                 isAfterUnderscore = false
             }

@@ -37,7 +37,7 @@ package enum TemplateJSON {
             case .nothing, .null: out.append(contentsOf: "null".utf8)
             case .bool(let flag): out.append(contentsOf: (flag ? "true" : "false").utf8)
             case .int(let number, _): JSONWriter.integer(number, to: &out)
-            case .uint(let number, _): JSONWriter.decimal(number, to: &out)
+            case .uint(let number, _): DecimalDigits.append(number, to: &out)
             case .float(let number):
                 guard number.isFinite else {
                     throw TemplateCallError("json: unsupported value: \(GoNumber.format(number))")

@@ -1,5 +1,4 @@
-/// Wraps text like Go's doc comments.
-/// Source: Go go/doc/comment.
+/// Wraps the text of a help page.
 enum TextWrap {
     /// The lines of a string: paragraphs are wrapped, indented blocks stay as they are.
     static func lines(_ text: String, width: Int) -> [String] {
@@ -44,49 +43,16 @@ enum TextWrap {
         return groups
     }
 
-    /// The cost of a choice of line breaks. `over`, for lines that are too long, is compared first, and then
-    /// `empty`, for unused space.
-    private struct Cost: Comparable {
-        var over = 0
-        var empty = 0
-
-        static func < (a: Cost, b: Cost) -> Bool { a.over != b.over ? a.over < b.over : a.empty < b.empty }
-    }
-
-    /// Breaks a paragraph into evenly filled lines, by choosing the breaks with the lowest total cost. Each
-    /// line but the last costs the square of its unused width. As in Go, it costs 64 more if it does not end
-    /// with punctuation.
+    /// Fills each line with as many words as fit. A longer word gets a line of its own.
     private static func wrap(_ words: [Substring], width: Int) -> [String] {
-        let count = words.count
-        // For each word, the least cost of the lines before it, and where the last of those lines begins.
-        var best = [Cost()] + Array(repeating: Cost(over: .max), count: count)
-        var begin = [Int](repeating: 0, count: count + 1)
-        let lengths = words.map(\.unicodeScalars.count)
-        for end in 1...max(1, count) where end <= count {
-            var length = -1
-            for start in stride(from: end - 1, through: 0, by: -1) {
-                length += lengths[start] + 1
-                if length > width && start < end - 1 { break }
-                var cost = best[start]
-                if length > width {
-                    cost.over += (length - width) * (length - width)
-                } else if end < count {
-                    cost.empty += (width - length) * (width - length)
-                }
-                if end < count, let last = words[end - 1].last, !".,:;".contains(last) { cost.empty += 64 }
-                // If two ways cost the same, the one with the longer last line wins.
-                if cost <= best[end] {
-                    best[end] = cost
-                    begin[end] = start
-                }
+        var lines: [String] = []
+        for word in words {
+            if let last = lines.last, last.unicodeScalars.count + 1 + word.unicodeScalars.count <= width {
+                lines[lines.count - 1] += " " + word
+            } else {
+                lines.append(String(word))
             }
         }
-        var lines: [String] = []
-        var end = count
-        while end > 0 {
-            lines.append(words[begin[end]..<end].joined(separator: " "))
-            end = begin[end]
-        }
-        return lines.reversed()
+        return lines
     }
 }

@@ -57,7 +57,7 @@ extension JSONReader {
         case UInt8(ascii: "u"):
             for i in at + 2..<at + 6 {
                 guard i < bytes.count else { throw .end(at: bytes.count) }
-                guard hexDigit(bytes[i]) != nil else { throw .escape(bytes, at: at, length: 6) }
+                guard bytes[i].isASCIIHexDigit else { throw .escape(bytes, at: at, length: 6) }
             }
             return at + 6
         default: throw .escape(bytes, at: at, length: 2)
@@ -128,19 +128,9 @@ extension JSONReader {
         else { return nil }
         var value: UInt32 = 0
         for i in at + 2..<at + 6 {
-            guard let digit = hexDigit(content[i]) else { return nil }
+            guard let digit = content[i].hexDigitValue else { return nil }
             value = value << 4 | digit
         }
         return value
-    }
-}
-
-/// The value of a hexadecimal digit in either case; nil if it is not one.
-package func hexDigit(_ byte: UInt8) -> UInt32? {
-    switch byte {
-    case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt32(byte - UInt8(ascii: "0"))
-    case UInt8(ascii: "a")...UInt8(ascii: "f"): UInt32(byte - UInt8(ascii: "a") + 10)
-    case UInt8(ascii: "A")...UInt8(ascii: "F"): UInt32(byte - UInt8(ascii: "A") + 10)
-    default: nil
     }
 }

@@ -20,16 +20,7 @@ package enum JSONWriter {
 
     package static func integer(_ value: some FixedWidthInteger, to out: inout [UInt8]) {
         if value < 0 { out.append(UInt8(ascii: "-")) }
-        decimal(UInt64(value.magnitude), to: &out)
-    }
-
-    package static func decimal(_ value: UInt64, to out: inout [UInt8]) {
-        var divisor: UInt64 = 1
-        while value / divisor >= 10 { divisor *= 10 }
-        while divisor > 0 {
-            out.append(UInt8(ascii: "0") + UInt8(value / divisor % 10))
-            divisor /= 10
-        }
+        DecimalDigits.append(UInt64(value.magnitude), to: &out)
     }
 
     /// Appends a finite number in Go's JSON form, or `null` if it is not finite.

@@ -50,7 +50,7 @@ extension RegexpParser {
         case "t": return 0x09
         case "v": return 0x0B
         default:
-            guard c < 0x80 && !Self.isAlphanumeric(UInt8(c)) else { break }
+            guard c < 0x80 && !UInt8(c).isASCIIAlphanumeric else { break }
             // RE2 does not accept an escaped underscore.
             if c == 0x5F { rewrite(from: start, as: "_") }
             return c
@@ -94,6 +94,6 @@ extension RegexpParser {
     }
 
     private static func hexDigit(_ scalar: UInt32) -> UInt32? {
-        scalar < 0x80 ? AMText.hexDigit(UInt8(scalar)) : nil
+        scalar < 0x80 ? UInt8(scalar).hexDigitValue : nil
     }
 }

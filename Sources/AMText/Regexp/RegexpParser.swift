@@ -183,16 +183,12 @@ extension RegexpParser {
             throw RegexpError(.invalidNamedCapture, bytes[start...])
         }
         let name = bytes[nameAt..<end]
-        let isValid = !name.isEmpty && name.allSatisfy { $0 == UInt8(ascii: "_") || Self.isAlphanumeric($0) }
+        let isValid = !name.isEmpty && name.allSatisfy { $0 == UInt8(ascii: "_") || $0.isASCIIAlphanumeric }
         guard isValid else { throw RegexpError(.invalidNamedCapture, bytes[start...end]) }
         position = end + 1
         rewrite(from: start, as: "(")
         groupNames.append(String(decoding: name, as: UTF8.self))
         frames.append(Frame(outerFlags: flags, captures: true))
-    }
-
-    static func isAlphanumeric(_ byte: UInt8) -> Bool {
-        byte &- UInt8(ascii: "0") < 10 || (byte | 0x20) &- UInt8(ascii: "a") < 26
     }
 }
 

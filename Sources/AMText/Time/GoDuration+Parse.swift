@@ -69,7 +69,7 @@ private struct DurationReader {
         }
         guard hasDigits else { throw invalid }
         let unitStart = at
-        while at < text.count && text[at] != UInt8(ascii: ".") && !isDigit(text[at]) { at += 1 }
+        while at < text.count && text[at] != UInt8(ascii: ".") && !text[at].isASCIIDigit { at += 1 }
         if at == unitStart { throw TimeError("time: missing unit in duration \(quote(text[...]))") }
         let name = text[unitStart..<at]
         guard let unit = unit(named: name) else {
@@ -87,7 +87,7 @@ private struct DurationReader {
     /// Reads digits as a whole number; nil if it is above `limit`.
     private mutating func readWhole() -> UInt64? {
         var value: UInt64 = 0
-        while at < text.count, isDigit(text[at]) {
+        while at < text.count, text[at].isASCIIDigit {
             if value > limit / 10 { return nil }
             value = value * 10 + UInt64(text[at] - UInt8(ascii: "0"))
             if value > limit { return nil }
@@ -101,7 +101,7 @@ private struct DurationReader {
         var value: UInt64 = 0
         var scale = 1.0
         var isFull = false
-        while at < text.count, isDigit(text[at]) {
+        while at < text.count, text[at].isASCIIDigit {
             let digit = UInt64(text[at] - UInt8(ascii: "0"))
             at += 1
             if isFull { continue }
@@ -137,6 +137,4 @@ private struct DurationReader {
         case .flag: "\"" + String(decoding: bytes, as: UTF8.self) + "\""
         }
     }
-
-    private func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
 }

@@ -11,11 +11,12 @@ package struct TimeError: Error, Sendable, Equatable, CustomStringConvertible {
     /// hexadecimal.
     /// Source: Go time/format.go quote.
     package static func quote(_ text: some Sequence<UInt8>) -> String {
-        let hex = Array("0123456789abcdef".utf8)
         var out: [UInt8] = [UInt8(ascii: "\"")]
         for byte in text {
             if byte < 0x20 || byte >= 0x80 {
-                out.append(contentsOf: [0x5C, UInt8(ascii: "x"), hex[Int(byte >> 4)], hex[Int(byte & 15)]])
+                out.append(contentsOf: [
+                    0x5C, UInt8(ascii: "x"), UInt8.hexDigit(byte >> 4), UInt8.hexDigit(byte),
+                ])
                 continue
             }
             if byte == UInt8(ascii: "\"") || byte == 0x5C { out.append(0x5C) }

@@ -98,7 +98,7 @@ extension GoURL {
     /// Parses `user:password`.
     private mutating func parseUser(_ userinfo: Substring) throws(URLError.Reason) {
         let isValid = userinfo.utf8.allSatisfy { byte in
-            RegexpParser.isAlphanumeric(byte) || "-._:~!$&'()*+,;=%@".utf8.contains(byte)
+            byte.isASCIIAlphanumeric || "-._:~!$&'()*+,;=%@".utf8.contains(byte)
         }
         guard isValid else { throw URLError.Reason(text: "net/url: invalid userinfo") }
         let colon = userinfo.utf8.firstIndex(of: UInt8(ascii: ":"))

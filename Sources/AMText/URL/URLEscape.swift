@@ -53,9 +53,8 @@ package enum URLEscape {
 
     private static func appendEscape(of byte: UInt8, to out: inout [UInt8]) {
         out.append(UInt8(ascii: "%"))
-        for digit in [byte >> 4, byte & 15] {
-            out.append(digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "A") + digit - 10)
-        }
+        out.append(UInt8.hexDigit(byte >> 4, isUpper: true))
+        out.append(UInt8.hexDigit(byte, isUpper: true))
     }
 
     static func decode(_ text: String, _ part: Part) throws(URLError.Reason) -> [UInt8] {
@@ -72,7 +71,8 @@ package enum URLEscape {
             let byte = bytes[i]
             if byte == UInt8(ascii: "%") {
                 let escape = bytes[i..<min(i + 3, bytes.count)]
-                guard escape.count == 3, let high = hexDigit(bytes[i + 1]), let low = hexDigit(bytes[i + 2])
+                guard escape.count == 3, let high = bytes[i + 1].hexDigitValue,
+                    let low = bytes[i + 2].hexDigitValue
                 else {
                     throw .escape(escape)
                 }
@@ -113,7 +113,7 @@ package enum URLEscape {
 
     /// Whether a byte needs an escape.
     static func mustEscape(_ byte: UInt8, _ part: Part) -> Bool {
-        if RegexpParser.isAlphanumeric(byte) { return false }
+        if byte.isASCIIAlphanumeric { return false }
         let inHost = part == .host || part == .zone
         switch Unicode.Scalar(byte) {
         case "-", "_", ".", "~": return false

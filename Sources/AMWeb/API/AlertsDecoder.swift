@@ -408,7 +408,9 @@ extension AlertsDecoder {
         case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): return (text[1], 2)
         case UInt8(ascii: "n"): return (0x0A, 2)
         case UInt8(ascii: "u") where text[2] == UInt8(ascii: "0") && text[3] == UInt8(ascii: "0"):
-            guard let high = hexDigit(text[4]), let low = hexDigit(text[5]), high < 8 else { return nil }
+            guard let high = text[4].hexDigitValue, let low = text[5].hexDigitValue, high < 8 else {
+                return nil
+            }
             return (UInt8(high << 4 | low), 6)
         default: return nil
         }

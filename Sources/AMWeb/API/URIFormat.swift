@@ -47,7 +47,7 @@ enum URIFormat {
         guard let at = text.lastIndex(of: UInt8(ascii: "@")) else { return isHost(text) }
         let user = text[..<at]
         let isUser = user.allSatisfy { byte in
-            isAlphanumeric(byte) || "-._:~!$&'()*+,;=%@".utf8.contains(byte)
+            byte.isASCIIAlphanumeric || "-._:~!$&'()*+,;=%@".utf8.contains(byte)
         }
         return isUser && hasValidEscapes(user) && isHost(text[(at + 1)...])
     }
@@ -74,7 +74,8 @@ enum URIFormat {
         while i < text.endIndex {
             let byte = text[i]
             if byte == UInt8(ascii: "%") {
-                guard i + 2 < text.endIndex, let high = hexDigit(text[i + 1]), let low = hexDigit(text[i + 2])
+                guard i + 2 < text.endIndex, let high = text[i + 1].hexDigitValue,
+                    let low = text[i + 2].hexDigitValue
                 else { return false }
                 // In a host, only non-ASCII bytes and `%` may be escaped. An IPv6 literal may also escape a
                 // space.
@@ -86,7 +87,7 @@ enum URIFormat {
                 continue
             }
             let isPlain =
-                byte >= 0x80 || isAlphanumeric(byte) || "-_.~!$&'()*+,;=:[]<>\"".utf8.contains(byte)
+                byte >= 0x80 || byte.isASCIIAlphanumeric || "-_.~!$&'()*+,;=:[]<>\"".utf8.contains(byte)
             if !isPlain { return false }
             i += 1
         }
@@ -97,7 +98,7 @@ enum URIFormat {
         var i = text.startIndex
         while i < text.endIndex {
             if text[i] == UInt8(ascii: "%") {
-                guard i + 2 < text.endIndex, hexDigit(text[i + 1]) != nil, hexDigit(text[i + 2]) != nil
+                guard i + 2 < text.endIndex, text[i + 1].isASCIIHexDigit, text[i + 2].isASCIIHexDigit
                 else { return false }
                 i += 3
             } else {
@@ -105,12 +106,5 @@ enum URIFormat {
             }
         }
         return true
-    }
-
-    private static func isAlphanumeric(_ byte: UInt8) -> Bool {
-        switch byte {
-        case 0x30...0x39, 0x41...0x5A, 0x61...0x7A: true
-        default: false
-        }
     }
 }

@@ -1,5 +1,6 @@
 import AMCore
 import AMTesting
+import AMText
 import Testing
 
 /// Ids of silences.

@@ -1,7 +1,8 @@
+import AMText
+
 /// Encodes header values that are not ASCII.
 /// Source: RFC 2047; Go mime.QEncoding.
 enum EncodedWord {
-    private static let digits = Array("0123456789ABCDEF".utf8)
     private static let opening = Array("=?utf-8?q?".utf8)
     private static let closing = Array("?=".utf8)
     /// The number of bytes that fit between `opening` and `closing`.
@@ -34,7 +35,9 @@ enum EncodedWord {
         let bytes = Array(String(scalar).utf8)
         let special = isName ? "=?_\"#$%&'(),.:;<>@[\\]^`{|}~" : "=?_"
         if bytes.count == 1, isPrintable(bytes[0]), !special.utf8.contains(bytes[0]) { return bytes }
-        return bytes.flatMap { [UInt8(ascii: "="), digits[Int($0 >> 4)], digits[Int($0 & 15)]] }
+        return bytes.flatMap {
+            [UInt8(ascii: "="), UInt8.hexDigit($0 >> 4, isUpper: true), UInt8.hexDigit($0, isUpper: true)]
+        }
     }
 
     private static func isPrintable(_ byte: UInt8) -> Bool { byte >= 0x20 && byte <= 0x7E }

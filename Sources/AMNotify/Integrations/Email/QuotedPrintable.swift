@@ -1,8 +1,9 @@
+import AMText
+
 /// Text as lines of at most 76 printable characters.
 /// Source: RFC 2045 §6.7; Go mime/quotedprintable.
 struct QuotedPrintable {
     private static let maxLength = 76
-    private static let digits = Array("0123456789ABCDEF".utf8)
 
     private var out: [UInt8] = []
     private var line: [UInt8] = []
@@ -38,7 +39,9 @@ struct QuotedPrintable {
 
     private mutating func escape(_ byte: UInt8) {
         if Self.maxLength - 1 - line.count < 3 { breakSoftly() }
-        line += [UInt8(ascii: "="), Self.digits[Int(byte >> 4)], Self.digits[Int(byte & 15)]]
+        line += [
+            UInt8(ascii: "="), UInt8.hexDigit(byte >> 4, isUpper: true), UInt8.hexDigit(byte, isUpper: true),
+        ]
     }
 
     /// Escapes a space or tab at the end of the line, where mail servers may remove it.

@@ -12,8 +12,7 @@ package enum UUIDText {
                     at += 1
                 }
                 let word = digit < 16 ? high : low
-                let nibble = UInt8(truncatingIfNeeded: word >> UInt64(60 - 4 * (digit & 15))) & 0xF
-                text[at] = nibble < 10 ? 0x30 + nibble : 0x57 + nibble
+                text[at] = UInt8.hexDigit(word >> UInt64(60 - 4 * (digit & 15)))
                 at += 1
             }
             return at
