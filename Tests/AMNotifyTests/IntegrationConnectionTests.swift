@@ -1,5 +1,5 @@
-import AMBytes
 import AMConfig
+import AMMessages
 import AMNotify
 import Testing
 

@@ -1,4 +1,5 @@
 import AMBytes
+import AMMessages
 import AMSystem
 import AMText
 import NIOCore

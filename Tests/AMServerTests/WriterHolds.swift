@@ -1,4 +1,4 @@
-import AMBytes
+import AMMessages
 import AMNet
 import AMSystem
 import Glibc

@@ -1,7 +1,7 @@
-import AMBytes
 import AMConfig
 import AMCore
 import AMHTTPClient
+import AMMessages
 import AMNotify
 import AMTemplate
 import AMText
