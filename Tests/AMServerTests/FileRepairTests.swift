@@ -187,7 +187,7 @@ import Testing
 
     /// Leaves out the threads for tasks, whose number may grow up to the number of cores at any time.
     private static var threads: Int {
-        ProcessReader.names(in: "/proc/self/task").count {
+        SystemFile.names(in: "/proc/self/task").count {
             !ProcessReader.text("/proc/self/task/\($0)/comm").hasPrefix("DispatchWorker")
         }
     }

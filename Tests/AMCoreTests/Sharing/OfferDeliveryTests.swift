@@ -105,7 +105,7 @@ struct OfferDeliveryTests {
     @Test func `annotations that wait for their offer still arrive when a node joins`() {
         var network = Self.withOldValue(2)
         Self.post("new", to: 0, &network)
-        Self.addNode(to: &network)
+        Self.addNode(to: &network) { _ in }
         network.run(to: 13)
         #expect((0..<3).map(network.names) == [Self.new, Self.new, Self.new])
     }
