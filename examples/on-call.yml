@@ -1,7 +1,6 @@
 # On-call for a team of five, without a paging service (docs/guides/on-call.md).
 # on-call_test.yml tests it. The server needs --web.ack-key-file for the buttons, and Twilio must reach
-# --web.ack-url to report the key that is pressed during a call. Start it with --silences.hide-overrides, so that
-# a script that expires all silences cancels no holiday.
+# --web.ack-url to report the key that is pressed during a call.
 #
 # A page is a push message to whoever is on call, and a call five minutes later. The backup follows after
 # 15 minutes, and everyone after 30. Each of them can acknowledge with one button, and so can the chat.

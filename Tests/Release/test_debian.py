@@ -105,9 +105,10 @@ class Debian12(Case):
         self.assertEqual(self.shell(f"systemctl is-enabled {NAME}; dpkg --verify {NAME}"), "enabled\n")
         process = self.shell(f"cat /proc/$(systemctl show --value -p MainPID {NAME})/status")
         self.assertRegex(process, r"(?s)CapBnd:\t0{16}.*NoNewPrivs:\t1.*Seccomp:\t2")
-        self.assertIn(
-            "--web.cors.origin=", self.shell(f"cat /proc/$(systemctl show --value -p MainPID {NAME})/cmdline")
-        )
+        api = API()
+        api.opener.addheaders = [("Origin", "https://other.example")]
+        with api.opener.open(api.url + "/api/v2/status") as response:
+            self.assertIsNone(response.headers["Access-Control-Allow-Origin"])
 
         webhook = self.webhook()
         webhook.trust_in(self.root)

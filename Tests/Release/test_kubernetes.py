@@ -68,8 +68,7 @@ class Charts(Case):
         self.assertIn(name, spec["secrets"])
         folder = f"/etc/alertmanager/secrets/{name}"
         flags = {flag["name"]: flag.get("value") for flag in spec["additionalArgs"]}
-        expected = {"config.dir": folder, "web.cors.origin": "none", "silences.hide-overrides": None}
-        self.assertEqual(flags, expected | {"alerts.resolve-grace": "20m"})
+        self.assertEqual(flags, {"config.dir": folder})
         self.assertEqual(list(secret["data"]), ["on-call.yml"])
 
     def test_the_objects_fit_the_definitions_in_kube_prometheus_stack(self) -> None:

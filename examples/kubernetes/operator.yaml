@@ -1,6 +1,5 @@
 # Three new nodes under prometheus-operator. `prometheus-rule.sh --all` prints the rules that watch them.
-# In an Alertmanager object that you have, change only `image`, `version` and `additionalArgs`: another `storage`
-# stops all pods at once.
+# In an Alertmanager object that you have, change only `image` and `version`: another `storage` stops all pods at once.
 apiVersion: monitoring.coreos.com/v1
 kind: Alertmanager
 metadata: {name: main, namespace: monitoring}
@@ -8,8 +7,6 @@ spec:
   image: registry.example.org/amserver:VERSION
   # The version of Alertmanager that AMServer is compatible with. The operator chooses the flags by it.
   version: v0.35.0
-  # See docs/reference/security.md. The operator cannot pass an empty value.
-  additionalArgs: [{name: web.cors.origin, value: none}]
   replicas: 3
   # A new pod settles before the next one is replaced.
   minReadySeconds: 15

@@ -13,7 +13,7 @@ spec:
   # Add production's `externalUrl`, or the shadow sends dead links once it is promoted.
   image: registry.example.org/amserver:VERSION
   version: v0.35.0
-  additionalArgs: [{name: shadow}, {name: web.cors.origin, value: none}]
+  additionalArgs: [{name: shadow}]
   replicas: 1
   forceEnableClusterMode: true
   # NAMESPACE/NAME of the production object, or its own clusterLabel.

@@ -14,8 +14,6 @@ metadata: {name: shop, namespace: shop}
 spec:
   image: registry.example.org/amserver:VERSION
   version: v0.35.0
-  # See docs/reference/security.md. The operator cannot pass an empty value.
-  additionalArgs: [{name: web.cors.origin, value: none}, {name: silences.hide-overrides}]
   replicas: 3
   externalUrl: https://shop.alerts.example.org
   # Without alertmanagerConfigSelector the operator passes the file on unread, so it may have AMServer's settings.

@@ -1,4 +1,4 @@
-# Three nodes, for the chart alertmanager. Except for alerts.resolve-grace, these values work with Alertmanager too.
+# Three nodes, for the chart alertmanager. These values work with Alertmanager too.
 replicaCount: 3
 # The chart probes /, which responds before a new pod has the state of the others.
 livenessProbe: {httpGet: {path: /-/healthy}}
@@ -6,9 +6,6 @@ readinessProbe: {httpGet: {path: /-/ready}}
 # A new pod settles before the next one is replaced.
 minReadySeconds: 15
 extraArgs:
-  # A restart of Prometheus resolves no alert of a rule with up to `for: 15m`. But if an alert expires without
-  # being resolved, a problem that recurs within this time does not page again.
-  alerts.resolve-grace: 20m
   # Otherwise the address of a replaced pod counts as a failed peer for six hours, which fires Alertmanager's usual rule.
   cluster.reconnect-timeout: 5m
 podAntiAffinity: soft

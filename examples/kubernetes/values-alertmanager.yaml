@@ -2,6 +2,3 @@
 image:
   repository: registry.example.org/amserver
   tag: VERSION
-extraArgs:
-  # See docs/reference/security.md.
-  web.cors.origin: none

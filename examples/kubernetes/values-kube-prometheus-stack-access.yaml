@@ -1,8 +1,7 @@
 # Turns on the access file in the Secret amserver-access. Prometheus must send its token by now.
-# Helm replaces lists, so add the secrets and flags that you have already, such as alerts.resolve-grace.
+# Helm replaces lists, so add the secrets and flags that you have already.
 alertmanager:
   alertmanagerSpec:
     secrets: [amserver-access]
     additionalArgs:
       - {name: web.access-file, value: /etc/alertmanager/secrets/amserver-access/access.yml}
-      - {name: web.cors.origin, value: none}

@@ -7,5 +7,3 @@ alertmanager:
       tag: VERSION
     # The version of Alertmanager that AMServer is compatible with. The operator chooses the flags by it.
     version: v0.35.0
-    # See docs/reference/security.md. The operator cannot pass an empty value.
-    additionalArgs: [{name: web.cors.origin, value: none}]

@@ -7,12 +7,7 @@ alertmanager:
     # The operator mounts each at /etc/alertmanager/secrets/NAME.
     secrets: [on-call, pagers]
     additionalArgs:
-      # A restart of Prometheus resolves no alert of a rule with up to `for: 15m`. But if an alert expires without
-      # being resolved, a problem that recurs within this time does not page again.
-      - {name: alerts.resolve-grace, value: 20m}
       - {name: config.dir, value: /etc/alertmanager/secrets/on-call}
-      - {name: web.cors.origin, value: none}
-      - {name: silences.hide-overrides}
 
   # The main file. The operator reads it as Alertmanager does, so it has no setting of AMServer.
   config:

@@ -77,7 +77,6 @@ def the_chart_alertmanager_goes_back(site: Site) -> None:
     site.roll_out()
 
     del site.values["alertmanager"], site.values["alertmanager-access"]
-    del site.values["alertmanager-cluster"]["extraArgs"]["alerts.resolve-grace"]
     site.values["back"] = {
         "minReadySeconds": seconds_in_guide("minReadySeconds"),
         "extraArgs": {"dispatch.start-delay": f"{seconds_in_guide('dispatch.start-delay')}s"},

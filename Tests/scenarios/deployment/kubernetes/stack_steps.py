@@ -200,7 +200,6 @@ def the_stack_goes_back(site: Site) -> None:
     del site.values["web"]["alertmanager"]["alertmanagerSpec"]["image"]
     for name in (STACK, "on-call", f"{STACK}-access"):
         del site.values[name]
-    del site.values[f"{STACK}-cluster"]["alertmanager"]["alertmanagerSpec"]["additionalArgs"]
     site.values["back"] = server_values(minReadySeconds=seconds_in_guide("minReadySeconds"))
     with incidents.staying_open():
         site.roll_out()

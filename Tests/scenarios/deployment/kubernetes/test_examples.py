@@ -36,15 +36,14 @@ def changed_keys(old: dict[str, Any], new: dict[str, Any]) -> set[str]:
     return {key for key in old | new if old.get(key) != new.get(key)}
 
 
-def test_the_switch_changes_three_fields_of_a_default_stack(cluster):
+def test_the_switch_changes_two_fields_of_a_default_stack(cluster):
     """Neither `storage`, for which the operator deletes the StatefulSet, nor the label is among them."""
     old, new = (
         yaml.safe_load(cluster.rendered(STACK, values, ["alertmanager/alertmanager"]))
         for values in ([], [STACK])
     )
     assert changed_keys(old, new) == {"spec"}
-    assert changed_keys(old["spec"], new["spec"]) == {"image", "version", "additionalArgs"}
-    assert new["spec"]["additionalArgs"] == [{"name": "web.cors.origin", "value": "none"}]
+    assert changed_keys(old["spec"], new["spec"]) == {"image", "version"}
     # The guide says so.
     assert old["spec"]["replicas"] == 1 and "storage" not in old["spec"]
 
@@ -60,8 +59,7 @@ def test_no_values_change_an_immutable_field_of_the_chart_alertmanager(cluster):
         releases.append(stored(cluster, "statefulset/alertmanager")["spec"])
     default, switched, *_, last = (one["template"]["spec"]["containers"][0] for one in releases)
     assert changed_keys(*releases[:2]) == {"template"}
-    assert changed_keys(default, switched) == {"image", "args"}
-    assert set(switched["args"]) ^ set(default["args"]) == {"--web.cors.origin=none"}
+    assert changed_keys(default, switched) == {"image"}
     assert not any(flag.startswith("--cluster.label") for flag in last["args"])
     # The proof that such a change would have been rejected.
     assert "Forbidden" in cluster.machine.attempt(*upgrade, "--set=persistence.size=2Gi").stderr
