@@ -36,7 +36,7 @@ def test_the_recovery_keeps_silences_and_history(machine, amserver, amtool):
     cause = f"data is in use by another process (pid {holder.pid} on host {socket.gethostname()})"
     assert refused.stderr.endswith(f'exited with error" err="unable to create data directory: {cause}"\n')
 
-    machine.run("sh", "-ec", "cd data\n" + block("troubleshooting", "A dead host holds the lock"))
+    machine.run("sh", "-ec", "cd data\n" + block("../reference/failures", "Volumes"))
     machine.start("new", new, *server(new))
     silence(new, "afterwards")
     assert "before" in tool(new, "silence", "query")
