@@ -74,9 +74,11 @@ extension ConfigReview {
             else { return }
             let key: String =
                 route.activeTimeIntervals.isEmpty ? "mute_time_intervals" : "active_time_intervals"
+            // Another file may give a receiver with an ordinary name its integrations.
             found.append(
                 ReviewFinding(
-                    .warning, "interval-without-effect", at: path.key(key),
+                    Self.isMeantSilent(route.receiver) ? .warning : .note, "interval-without-effect",
+                    at: path.key(key),
                     "these time intervals have no effect: the route takes its alerts at any hour, and "
                         + "receiver \(Quote.quote(route.receiver)) notifies nobody",
                     suggestion: route.children.isEmpty

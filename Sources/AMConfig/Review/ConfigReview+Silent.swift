@@ -49,7 +49,7 @@ extension ConfigReview {
     }
 
     /// Whether a name shows that the receiver is meant to notify nobody.
-    private static func isMeantSilent(_ name: String) -> Bool {
+    static func isMeantSilent(_ name: String) -> Bool {
         let plain = name.lowercased().filter { $0.isLetter || $0.isNumber }
         let whole: Set<String> = [
             "", "no", "none", "nil", "off", "void", "noop", "nop", "drop", "dropped", "empty", "dummy",

@@ -70,7 +70,8 @@ struct IgnoredSettingTests {
         let findings = Self.findings(try Loading.load(whole))
         let wanted: [String] = key.map { ["route.routes[0].\($0)"] } ?? []
         #expect(findings.map { "\($0.path)" } == wanted)
-        #expect(findings.allSatisfy { $0.severity == .warning && $0.code == Self.codes[1] })
+        let severity: ReviewFinding.Severity = route.contains("relay") ? .note : .warning
+        #expect(findings.allSatisfy { $0.severity == severity && $0.code == Self.codes[1] })
     }
 
     private static func files(in path: String) throws -> [String] {
