@@ -82,12 +82,12 @@ def test_the_blocks_pass_their_checks(reader_of):
 def test_the_night_recipe_closes_its_incident_by_day(reader_of):
     reader = reader_of("routing")
     recipe = (ROOT / "docs/guides/routing.md").read_text().split("somebody else at night")[1].split("\n- ")[0]
-    day, night, pager = re.findall(r"`(\w+: .*?)`", recipe)
+    day, night = re.findall(r"`(\w+: .*?)`", recipe)
     reader.configure(f"""{block("routing", "Keep quiet outside office hours", "yaml")}
 route:
   receiver: day
   routes: [{{active_time_intervals: [office-hours], {day}}}, {{receiver: night, {night}}}]
-receivers: [{{name: day}}, {{name: night, pagerduty_configs: [{{routing_key: made-up, {pager}}}]}}]
+receivers: [{{name: day}}, {{name: night, pagerduty_configs: [{{routing_key: made-up}}]}}]
 """)
     suite = """
         config: alertmanager.yml
