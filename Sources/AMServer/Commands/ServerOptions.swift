@@ -200,7 +200,7 @@ extension ServerOptions {
                 "silences.hide-overrides", \.hidesOverrides, default: true,
                 help:
                     "Omit on-call overrides from GET /api/v2/silences, so that expiring all silences keeps them."
-                    + FlagHelp.own),
+                    + " On by default." + FlagHelp.own),
             .toggle("log.silences", \.logsSilences, help: "Log changes of silences."),
             duration(
                 "alerts.gc-interval", \.alertGCInterval, "30m",
