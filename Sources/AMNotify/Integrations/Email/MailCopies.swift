@@ -13,7 +13,7 @@ struct MailCopies {
     private(set) var invalid: [Failure] = []
 
     init(_ headers: [EmailMessage.Header]) {
-        for header in headers where header.name == "Cc" || header.name == "Bcc" {
+        for header in headers.filter({ $0.name == "Cc" }) + headers.filter({ $0.name == "Bcc" }) {
             if let found = try? MailAddressList.addresses(in: header.value) {
                 all += found
                 continue
