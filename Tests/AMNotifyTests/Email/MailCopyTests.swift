@@ -59,6 +59,13 @@ import Testing
         #expect(rig.seen.reported == ["c@x.test", "d@x.test"])
     }
 
+    /// The attempt has 300 s. The last timeout is that of QUIT.
+    @Test func `only the copies have a short timeout`() async throws {
+        let (rig, plain) = (try Self.rig(), try MailRig())
+        #expect(await [rig.attempt(), plain.attempt()] == ["delivered", "delivered"])
+        #expect(rig.seen.timeouts.dropLast() == [30_000, 300_000] && plain.seen.timeouts.count == 1)
+    }
+
     @Test func `a message that is deferred keeps its copies for the retry`() async throws {
         let rig: MailRig = try Self.rig()
         rig.change { $0.messageReplies["a"] = 451 }

@@ -16,6 +16,8 @@ final class MailRig: Sendable {
         var messageReplies: [String: Int] = [:]
         /// The recipient at whose RCPT the connection breaks.
         var fatalRecipient: String?
+        /// The timeouts that the client has set on its connections, in milliseconds.
+        var timeouts: [Int] = []
         var token = "Bearer T"
         /// The server's reply to AUTH, or nil for the usual one.
         var challenge: String?
@@ -108,7 +110,7 @@ final class MailRig: Sendable {
 
         var isEncrypted: Bool { session.withLock { $0.isEncrypted } }
         func startTLS() async throws(TransportFailure) { session.withLock { $0.isEncrypted = true } }
-        func setTimeout(milliseconds: Int) {}
+        func setTimeout(milliseconds: Int) { rig.change { $0.timeouts.append(milliseconds) } }
         func close() {}
 
         func reply() async throws(TransportFailure) -> MailReply {

@@ -184,6 +184,9 @@ package struct Email: Integration {
         _ transport: Indirect<EmailTransport>, _ notification: Notification, _ context: IntegrationContext
     ) async -> Session {
         var conversation = MailConversation(connection, transport.wrappedValue)
+        if !envelope.copies.isEmpty {
+            conversation.millisecondsLeft = { context.millisecondsLeft(notification) }
+        }
         var failure: DeliveryFailure?
         do throws(MailConversation.Failure) {
             if let complaint = try await conversation.deliver(envelope) {

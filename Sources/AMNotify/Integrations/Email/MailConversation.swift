@@ -27,6 +27,8 @@ struct MailConversation {
 
     private let connection: any MailConnection
     private let settings: EmailTransport
+    /// Returns how long the attempt may still take.
+    var millisecondsLeft: @Sendable () -> Int = { 2 * Self.copiesMilliseconds }
     /// The extensions that the server offers, with their parameters.
     private var offers: [String: String] = [:]
     /// The recipients for whom the server accepted the email, even if the session failed later.
@@ -59,6 +61,8 @@ struct MailConversation {
 
     /// The maximum size of a command with its line ending, in bytes. Source: RFC 5321 §4.5.3.1.4.
     private static let maxCommandBytes = 512
+    /// How long the server may take to accept or reject all copies.
+    private static let copiesMilliseconds: Int = 30_000
     /// How long to wait for the reply to QUIT, which cannot change the outcome of the session.
     private static let quitMilliseconds: Int = 1_000
 
@@ -195,13 +199,17 @@ struct MailConversation {
     }
 
     private mutating func add(copies: [String]) async throws(Failure) {
+        guard !copies.isEmpty else { return }
         mayHaveFailedForCopies = true
+        // A relay may hang while it verifies an address, so leave time to send the email without copies.
+        connection.setTimeout(milliseconds: min(Self.copiesMilliseconds, millisecondsLeft() / 2))
         for address in copies {
             let reply: MailReply = try await command("RCPT TO:<\(address)>", "send RCPT command")
             if reply.code / 10 != 25 {
                 failedCopies.append(MailCopies.Failure(address: address, reason: Self.shown(reply)))
             }
         }
+        connection.setTimeout(milliseconds: millisecondsLeft())
         mayHaveFailedForCopies = false
     }
 
