@@ -36,11 +36,13 @@ import Testing
     {
         var directory = TestDirectory()
         for start in 1...5 {
-            let node = try TestNode(Self.plain, in: directory) { $0.overload.harmlessStateSize = 40 }
+            let node = try TestNode(Self.plain, in: directory) {
+                ($0.overload.harmlessStateSize, $0.overload.unrepeatedAlertsPerName) = (40, 1)
+            }
             if start == 1 { _ = try await (Self.storm(node), node.silence("Kept")) }
             _ = try await node.post("Start\(start)")
             #expect(try await node.metric("amserver_safe_start") == (start == 4 ? 1 : 0))
-            #expect(try await node.metric("amserver_alerts_stored") == Double(start + (start < 4 ? 50 : -3)))
+            #expect(try await node.metric("amserver_alerts_stored") == Double(start + (start < 4 ? 50 : 1)))
             #expect(try await node.get("/api/v2/silences").text.contains("Kept"))
             #expect(try await node.get("/api/v2/status").text.contains("safe start") == (start == 4))
             if start < 4 {

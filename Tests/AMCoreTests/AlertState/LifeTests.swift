@@ -120,19 +120,21 @@ import Testing
     }
 
     /// The new server has the log and no alerts. The repeated end of `B` comes first.
-    @Test(arguments: [false, true], [false, true])
+    @Test(
+        arguments: [(false, 0), (false, 1_200), (true, 0), (true, 1_200)] as [(Bool, Int64)], [false, true])
     func `after a switch, a group is resolved only when the senders have had their time`(
-        isRepeated: Bool, sendResolved: Bool
+        _ senders: (isRepeated: Bool, grace: Int64), sendResolved: Bool
     ) {
+        let (isRepeated, grace) = senders
         var scene = EngineScene(.onCall(integration: { $0.sendResolved = sendResolved }), firing: "A", "B")
         scene.repeatEnd(of: "B", 0...50, at: 50)
         scene.advance(to: 200)
         (scene.disk.alerts, scene.disk.groups, scene.disk.aliveAt) = ([:], [:], nil)
-        scene.restart()
+        scene.restart(.withGrace(grace))
         scene.repeatEnd(of: "B", 0...50, at: 210)
         if isRepeated { scene.fire("A", at: 320) }
-        let expected = !isRepeated && sendResolved ? ["410 team -B all alerts resolved"] : []
-        #expect(scene.pages(until: 900, after: 200) == expected)
+        let resolved = "\(grace == 0 ? 410 : 1_410) team -B all alerts resolved"
+        #expect(scene.pages(until: 1_900, after: 200) == (!isRepeated && sendResolved ? [resolved] : []))
     }
 }
 

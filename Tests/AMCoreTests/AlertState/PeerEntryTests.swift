@@ -105,7 +105,8 @@ import Testing
 
     /// B may still fire, and the window lasts from 300 to 435.
     @Test func `a standstill begins a resend window`() {
-        var scene = EngineScene(.onCall(), firing: "A")
+        var scene = EngineScene(.onCall(), options: .withGrace(0))
+        scene.fire("A", at: 0)
         scene.advance(to: 200)
         scene.standStill(for: 100, then: [.log(scene.entry(at: 250, firing: "AB"))])
         scene.resolve("A", at: 301)
@@ -113,7 +114,7 @@ import Testing
     }
 
     @Test func `a clock that is set back does not prolong the resend window`() {
-        var scene = EngineScene(.onCall())
+        var scene = EngineScene(.onCall(), options: .withGrace(0))
         scene.now.wall = scene.wall(-7200)
         scene.turn([.log(scene.entry(at: -7300, firing: "AB"))])
         scene.post(["alertname": "A"], from: -7400, until: -7200)

@@ -5,11 +5,7 @@ import Testing
 
 /// What `--alerts.resolve-grace` does with an alert of Prometheus that expires without being posted as resolved.
 struct ResolveGraceTests {
-    private static func options(grace: Int64 = 1_200) -> EngineOptions {
-        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
-        options.resolveGrace = .seconds(grace)
-        return options
-    }
+    private static func options(grace: Int64 = 1_200) -> EngineOptions { .withGrace(grace) }
 
     /// `A` pages at 10, and expires at 240. The group is flushed every 100 seconds.
     private static func paged(_ settings: Settings = .onCall(repeatAfter: 500), grace: Int64 = 1_200)
@@ -335,5 +331,14 @@ extension EngineScene {
         var scene = EngineScene(settings, options: options)
         scene.generatorURL = .prometheusURL
         return scene
+    }
+}
+
+extension EngineOptions {
+    /// Without a grace, a node that has started empty waits only for the resend window.
+    static func withGrace(_ seconds: Int64) -> EngineOptions {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.resolveGrace = .seconds(seconds)
+        return options
     }
 }

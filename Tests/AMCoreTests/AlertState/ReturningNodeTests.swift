@@ -54,7 +54,9 @@ import Testing
     }
 
     @Test func `the end of an alert that its notifications have left out is still reported`() {
-        var scene = ClusterScene(.simple(wait: 2, interval: 10, repeatAfter: 10_000), count: 2)
+        var scene = ClusterScene(.simple(wait: 2, interval: 10, repeatAfter: 10_000), count: 2) {
+            $1.resolveGrace = .zero
+        }
         func post(_ instance: String, until end: Double) {
             scene.post(["alertname": "A", "instance": instance], until: end, to: [0])
         }

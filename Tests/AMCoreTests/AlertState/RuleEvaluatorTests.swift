@@ -93,6 +93,7 @@ struct RuleEvaluatorTests {
         var settings = Settings.simple(interval: 500)
         settings.heartbeats = [Heartbeat(name: "job", timeout: .seconds(60))]
         var scene = EngineScene(settings)
+        scene.turn([.wake])
         scene.advance(to: 900)
         #expect(scene.disk.alerts.values.map(\.times.isFromRuleEvaluator) == [false])
     }

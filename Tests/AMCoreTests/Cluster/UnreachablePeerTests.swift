@@ -35,6 +35,9 @@ struct UnreachablePeerTests {
     ) -> ClusterScene {
         var scene = ClusterScene(.simple(), count: count) { node, options in
             options.cluster?.sharesAlerts = true
+            // When a peer rejoins is random. The times below are those of the scene's seed without the messages
+            // that request expired alerts.
+            options.resolveGrace = .zero
             if wrong.contains(node) {
                 options.cluster?.gossip = gossip(ClusterScene.name(node), at: isOneAddress ? 100 : 100 + node)
             }

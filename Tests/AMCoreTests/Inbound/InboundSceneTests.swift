@@ -103,6 +103,7 @@ struct InboundSceneTests {
             $0.limits.inbound.reserve = 3
             $0.limits.overload.harmlessStateSize = 10
         }
+        scene.generatorURL = .prometheusURL
         for i in 0..<40 { scene.post(["alertname": "A", "i": "\(i)"], until: 900) }
         let replies = (1...4).map { scene.report("A", "\($0)", isIdentified: false) }
         let rejection = Reply.unavailable("a limit on alerts is reached: 1 of 1 firing alerts were rejected")

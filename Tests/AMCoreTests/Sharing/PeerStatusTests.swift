@@ -144,6 +144,7 @@ import Testing
     @Test func `a source that was still fetching in an earlier step is not enough`() throws {
         var asking = Node(at: 0.1, change: { $0.cluster?.settleTimeout = .seconds(60) })
         asking.run(to: 1)
+        for peer in ["a", "c"] { asking.receive(from: peer) { $0.graceChunk = .init(start: 0) } }
         for wasFetching in [true, false] {
             var node = asking
             for (next, isFetching) in [(5, wasFetching), (PeerMessage.buckets, false)] {

@@ -185,5 +185,7 @@ def test_a_rolling_upgrade_gives_no_grace_to_a_job_or_a_watchdog(machine, receiv
     roll_out(previous)
     post(time.time() + 600, "DiskFull")
     site.await_all("the previous release has it", {"DiskFull": [False]})
-    resolved = {one.json["groupLabels"]["alertname"] for one in receiver.requests if one.json["status"] != "firing"}
+    resolved = {
+        one.json["groupLabels"]["alertname"] for one in receiver.requests if one.json["status"] != "firing"
+    }
     assert resolved == {"Job", "Watchdog"}
