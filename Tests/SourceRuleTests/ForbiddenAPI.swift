@@ -59,6 +59,10 @@ struct ForbiddenAPI: Sendable {
             name: "shutdownGracefully", instead: "`stop`", except: ["Sources/AMNet/ThreadShutdown.swift"]
         ) { _ in true },
         ForbiddenAPI(name: "syncShutdownGracefully", instead: "`stop`", isAllowedInTests: true) { _ in true },
+        ForbiddenAPI(
+            name: "readdir", instead: "`SystemFile.names`, which does not read past an entry's name",
+            except: ["Sources/AMSystem/FileAccess+System.swift"], isAllowedInTests: true
+        ) { _ in true },
         ForbiddenAPI(name: "NSLock", instead: "`Mutex` or `ConditionLock`") { _ in true },
         ForbiddenAPI(name: "print", instead: "a log line, or bytes written to descriptor 1") {
             $0.before != 0x2E && $0.isFollowed(by: "(")
