@@ -304,7 +304,8 @@ import Testing
 
     @Test(arguments: [
         (#"{"time":"2026-01-01T00:00:00Z","kind":"ale"#, ":2: the export is cut short"),
-        ("{\"time\":\u{0}\u{0}}\n" + started(0), ":2: the export is damaged"),
+        ("{\"time\":\u{1}\u{1}}\n" + started(0), ":2: the export is damaged"),
+        ("{\"time\":\u{0}\u{0}}\n" + started(0), ":2: the file has a NUL byte"),
         (#"{"error":"the history is damaged"}"#, ":2: the export is incomplete: the history is damaged"),
         (#""the history is off""#, ":2: the server has refused the export: the history is off"),
         (#"{"records":[]}"#, ":2: this is not a record of the history; export it with"),

@@ -58,7 +58,7 @@ import Testing
         }
         var got: [String] = []
         for suite in [
-            chain, laughs, "a: &a [*a]", "? [a]\n: b", "a: {<<: b}", "\0", "[]", "config: [am.yml]",
+            chain, laughs, "a: &a [*a]", "? [a]\n: b", "a: {<<: b}", "\u{1}", "\0", "[]", "config: [am.yml]",
         ] {
             let out = await ConfigTestTests.run(suite)
             let line = out.out.split(separator: "\n").dropFirst().first ?? ""
@@ -68,6 +68,7 @@ import Testing
             got == [
                 "2 too deep", "2 too many values", "2 *a contains itself", "2 a key must be a string",
                 "2 the value of a merge key must be a mapping", "2 control characters are not allowed",
+                "2 the file has a NUL byte, so it is not UTF-8 text; save it as UTF-8",
                 "2 a suite has to be a mapping: config, config_dir, start, time_zone, external_url, "
                     + "resend_every, "
                     + "definitions, routes, tests",
