@@ -79,7 +79,7 @@ class Site:
         self.machine.write("prometheus.yml", json.dumps(configuration))
         port = free_port()
         self.machine.start(
-            *(name, port, "prometheus", f"--storage.tsdb.path={name}"),
+            *(name, port, "prometheus", "--config.file=prometheus.yml", f"--storage.tsdb.path={name}"),
             *(f"--web.listen-address=127.0.0.1:{port}", *self.timers.prometheus_flags),
         )
 
@@ -168,6 +168,10 @@ def test_a_rolling_upgrade_gives_no_grace_to_a_job_or_a_watchdog(machine, receiv
         for port in site.ports:
             site.http.post(f"http://127.0.0.1:{port}/api/v2/alerts", json=alerts).raise_for_status()
 
+    def resolved() -> set[str]:
+        messages = [request.json for request in receiver.requests]
+        return {one["groupLabels"]["alertname"] for one in messages if one["status"] == "resolved"}
+
     def roll_out(program: str) -> None:
         for node, port in enumerate(site.ports):
             site.stop(f"node{node}")
@@ -182,10 +186,8 @@ def test_a_rolling_upgrade_gives_no_grace_to_a_job_or_a_watchdog(machine, receiv
     start = stamp(time.time())
     post(end, "Job")
     site.await_all("only the rule's alert waits", {"DiskFull": [True]})
+    eventually("the others are reported", lambda: len(resolved()) == 2)
     roll_out(previous)
     post(time.time() + 600, "DiskFull")
     site.await_all("the previous release has it", {"DiskFull": [False]})
-    resolved = {
-        one.json["groupLabels"]["alertname"] for one in receiver.requests if one.json["status"] != "firing"
-    }
-    assert resolved == {"Job", "Watchdog"}
+    assert resolved() == {"Job", "Watchdog"}
