@@ -137,7 +137,8 @@ import Testing
         var faults: [String] = []
         for name in ReplayCase.retriedAfter429.sorted() {
             var replay = try ReplayCase(name + ".json")
-            try await replay.play()
+            // A case ends after 1.5 seconds, and Discord's retry comes after two.
+            try await replay.play(thenWaiting: .seconds(1))
             let sent = replay.network.sent.map(\.body)
             let captured = replay.json["requests"]?.array?.count ?? 0
             let isSame = Set(sent.dropFirst(captured)).isSubset(of: sent.prefix(captured))

@@ -146,8 +146,8 @@ struct RateLimitPauseTests {
             return $0.names == "+A" ? .tooFast : nil
         }
         scene.fire("A", at: 0)
-        for name in Self.storm { scene.fire(name, at: 1) }
-        let attempts: [String] = scene.attempts(until: 12.5)
+        for name in Self.storm { scene.fire(name, at: 1.5) }
+        let attempts: [String] = scene.attempts(until: 12.25)
         #expect(attempts.count == 1 + 16 + 1 && attempts.last == "12 +A")
     }
 
@@ -166,7 +166,8 @@ struct RateLimitPauseTests {
         #expect(scene.value.view().waitingCounts.map(\.kind) == ["webhook"])
     }
 
-    @Test(arguments: [(0, [12, 14, 16]), (20, [11, 31, 51])] as [(Int64, [Int])])
+    /// The reload flushes the groups that wait, which ends the wait for the service.
+    @Test(arguments: [(0, [11, 13, 15]), (20, [11, 31, 51])] as [(Int64, [Int])])
     func `a reload keeps the queue, unless it adds a pause`(pause: Int64, times: [Int]) {
         var scene = Self.rejected(["A", "B", "C"])
         scene.respond = { _ in .delivered(keep: nil) }

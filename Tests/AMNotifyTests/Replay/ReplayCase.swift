@@ -87,8 +87,8 @@ struct ReplayCase {
         return faults
     }
 
-    /// Plays all steps.
-    mutating func play() async throws {
+    /// Plays all steps, and then waits for `extra`.
+    mutating func play(thenWaiting extra: GoDuration = .zero) async throws {
         for step in json["input"]?["steps"]?.array ?? [] {
             if let alerts = step["post"]?.array {
                 await advance(to: Self.start.steady + Self.seconds(step["at"]))
@@ -103,6 +103,7 @@ struct ReplayCase {
             }
             await advance(to: now.steady + Self.seconds(step["sleep"]))
         }
+        if extra > .zero { await advance(to: now.steady + extra) }
     }
 
     private static func seconds(_ value: JSONValue?, default other: Double = 0) -> GoDuration {
