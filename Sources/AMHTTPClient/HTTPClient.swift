@@ -146,8 +146,12 @@ package final class HTTPClient: Sendable {
 
     /// Like `send`, but returns a failure instead of throwing it.
     package func outcome(of request: OutgoingRequest) async -> Outcome {
-        if case .oauth2 = request.options.authorization { return await outcomeWithToken(of: request) }
-        return await perform(request)
+        Self.needsToken(request) ? await outcomeWithToken(of: request) : await perform(request)
+    }
+
+    @inline(never)
+    private static func needsToken(_ request: OutgoingRequest) -> Bool {
+        if case .oauth2 = request.options.authorization { true } else { false }
     }
 
     /// Not inlined, so that its large frame is not part of every request that waits.
@@ -184,17 +188,20 @@ package final class HTTPClient: Sendable {
         return .success(response)
     }
 
+    @inline(always)
     private func perform(_ request: OutgoingRequest) async -> Outcome {
         let id = queue.newID()
-        return await withTaskCancellationHandler {
+        // The outcome is boxed, because each of these nested calls has room for it in its frame.
+        let outcome: Indirect<Outcome> = await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                post(id, request) { continuation.resume(returning: $0) }
+                post(id, request) { continuation.resume(returning: Indirect(wrappedValue: $0)) }
                 // The cancellation handler may have run before the request was posted.
                 if Task.isCancelled { cancel(id) }
             }
         } onCancel: {
             cancel(id)
         }
+        return outcome.wrappedValue
     }
 
     /// Accepts no more requests, lets those in progress finish within the grace period, cancels the rest, and

@@ -43,12 +43,7 @@ package enum DeliveryAttempt {
         _ notification: Notification, by integration: any Integration, over context: IntegrationContext,
         hiding secrets: LazyValue<SecretRedactor> = LazyValue { SecretRedactor(hiding: []) }
     ) async -> Ending {
-        let attempt = ObservedAttempt(notification, by: integration, over: context, hiding: secrets)
-        do throws(DeliveryFailure) {
-            return attempt.ending(with: try await integration.deliver(notification, over: attempt.context))
-        } catch {
-            return attempt.ending(after: error)
-        }
+        await ObservedAttempt(notification, by: integration, over: context, hiding: secrets).run()
     }
 
     /// Returns the retry delay that a response asks for, or zero if there is none.
@@ -79,11 +74,11 @@ package enum DeliveryAttempt {
 
 /// Watches the requests of an attempt, and turns its result into an `Ending`.
 ///
-/// Its functions are synchronous and not inlined. In `make`, their local values would be part of an async
+/// All functions but `run` are synchronous and not inlined. In `run`, their local values would be part of an async
 /// frame, which stays allocated while the attempt waits for its response.
-private final class ObservedAttempt: Sendable {
+final class ObservedAttempt: Sendable {
     /// The context for the integration.
-    let context: IntegrationContext
+    private let context: IntegrationContext
     private let notification: Notification
     private let integration: any Integration
     private let timeout: AttemptTimeout?
@@ -119,6 +114,15 @@ private final class ObservedAttempt: Sendable {
         (self.timeout, self.collector, self.last) = (timeout, collector, last)
     }
 
+    @inline(always)
+    func run() async -> DeliveryAttempt.Ending {
+        do throws(DeliveryFailure) {
+            return ending(with: try await integration.deliver(notification, over: context))
+        } catch {
+            return ending(after: error)
+        }
+    }
+
     @inline(never)
     private static func labelled(_ request: OutgoingRequest, dialer: String, owner: String) -> OutgoingRequest
     {
@@ -128,7 +132,7 @@ private final class ObservedAttempt: Sendable {
     }
 
     @inline(never)
-    func ending(with receipt: Receipt) -> DeliveryAttempt.Ending {
+    private func ending(with receipt: Receipt) -> DeliveryAttempt.Ending {
         if let lost = last.droppedBodyFailure(of: integration) { return ending(after: lost) }
         var ending = DeliveryAttempt.Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
         ending.unreached = receipt.unreached.map {
@@ -145,7 +149,7 @@ private final class ObservedAttempt: Sendable {
     }
 
     @inline(never)
-    func ending(after error: DeliveryFailure) -> DeliveryAttempt.Ending {
+    private func ending(after error: DeliveryFailure) -> DeliveryAttempt.Ending {
         let (failure, response) = (
             last.droppedBodyFailure(of: integration) ?? timeout?.explaining(error) ?? error, last.response
         )

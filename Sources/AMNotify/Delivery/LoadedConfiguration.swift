@@ -98,20 +98,20 @@ extension LoadedConfiguration {
         _ notification: Notification, in context: IntegrationContext,
         note: (@Sendable (_ label: String, _ failure: String) -> Void)? = nil
     ) async -> DeliveryAttempt.Ending {
-        guard let integration = integrations[IntegrationID(notification)] else {
+        guard let attempt = prepare(notification, in: context, note: note) else {
             return .notConfigured(notification)
         }
-        return await DeliveryAttempt.make(
-            completed(notification, in: context, note: note), by: integration, over: context, hiding: redactor
-        )
+        return await attempt.run()
     }
 
-    /// Returns the notification with its link and its rendered route labels.
+    /// Returns an attempt whose notification has its link and its rendered route labels, or nil if the
+    /// integration is not configured.
     @inline(never)
-    private func completed(
+    private func prepare(
         _ notification: Notification, in context: IntegrationContext,
         note: (@Sendable (_ label: String, _ failure: String) -> Void)?
-    ) -> Notification {
+    ) -> ObservedAttempt? {
+        guard let integration = integrations[IntegrationID(notification)] else { return nil }
         var notification = notification
         if let keys = settings.ackKeys, let link = AckLink(notification, sentAt: context.machine.now()) {
             notification.ackToken = keys.token(for: link)
@@ -132,7 +132,7 @@ extension LoadedConfiguration {
                     LogLine(.error, "failed to render route label", component: "dispatcher", fields))
             }
         }
-        return notification
+        return ObservedAttempt(notification, by: integration, over: context, hiding: redactor)
     }
 
     /// Whether the certificate of any SMTP server is verified against the system's CAs.

@@ -40,7 +40,8 @@ final class NotificationSender: Sendable {
         self.configurations = configurations
         self.context = context
         self.spans = spans
-        self.attempt = attempt ?? { await $0.deliver($1, in: $2) }
+        // With `??`, each call would pass through two thunks, each with an async frame.
+        if let attempt { self.attempt = attempt } else { self.attempt = { await $0.deliver($1, in: $2) } }
         self.follow = follow
         self.report = report
     }
@@ -80,35 +81,42 @@ final class NotificationSender: Sendable {
 
     /// Its frame stays allocated while the attempt waits, so other functions do all that they can.
     private func send(_ notification: Notification) async {
-        let begun = SystemClock.now().steady
-        if let late = notification.outcome(ifTooLateAt: begun) { return finish(notification, with: late) }
-        let result: DeliveryAttempt.Ending =
-            if let spans, notification.trace != nil {
-                await tracedEnding(of: notification, to: spans)
-            } else {
-                await ending(of: notification, in: context)
-            }
-        finish(notification, begun: begun, result)
+        let begun: SteadyTime = SystemClock.now().steady
+        guard let configuration = configurationOrFinish(notification, begun: begun) else { return }
+        if let spans, notification.trace != nil {
+            return await sendTraced(notification, configuration, begun: begun, to: spans)
+        }
+        finish(notification, begun: begun, await attempt(configuration, notification, context))
     }
 
-    private func ending(of notification: Notification, in context: IntegrationContext) async
-        -> DeliveryAttempt.Ending
+    /// Returns the notification's configuration, or reports that it is too late or no longer configured.
+    @inline(never)
+    private func configurationOrFinish(_ notification: Notification, begun: SteadyTime)
+        -> LoadedConfiguration?
     {
-        guard let configuration = configurations.configuration(of: notification.generation) else {
-            return .notConfigured(notification)
+        if let late = notification.outcome(ifTooLateAt: begun) {
+            finish(notification, with: late)
+            return nil
         }
-        return await attempt(configuration, notification, context)
+        if let configuration = configurations.configuration(of: notification.generation) {
+            return configuration
+        }
+        let ending: DeliveryAttempt.Ending = .notConfigured(notification)
+        spans.flatMap { DeliveryTrace(notification, $0) }?.finish(ending.result)
+        finish(notification, begun: begun, ending)
+        return nil
     }
 
     @inline(never)
-    private func tracedEnding(of notification: Notification, to spans: SpanExporter) async
-        -> DeliveryAttempt.Ending
-    {
+    private func sendTraced(
+        _ notification: Notification, _ configuration: LoadedConfiguration, begun: SteadyTime,
+        to spans: SpanExporter
+    ) async {
         let trace: DeliveryTrace? = DeliveryTrace(notification, spans)
-        let result: DeliveryAttempt.Ending = await ending(
-            of: notification, in: trace?.traced(context) ?? context)
-        trace?.finish(result.result)
-        return result
+        let ending: DeliveryAttempt.Ending = await attempt(
+            configuration, notification, trace?.traced(context) ?? context)
+        trace?.finish(ending.result)
+        finish(notification, begun: begun, ending)
     }
 
     @inline(never)

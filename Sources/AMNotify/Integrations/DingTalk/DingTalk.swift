@@ -39,6 +39,7 @@ struct DingTalk: Integration {
         return Receipt()
     }
 
+    @inline(never)
     private static func body(title: String, text: String, _ mentions: Mentions) -> [UInt8] {
         var at = JSONObject()
         at.texts("atMobiles", mentions.people.filter(Mentions.isPhoneNumber))
@@ -51,6 +52,7 @@ struct DingTalk: Integration {
         return body.body()
     }
 
+    @inline(never)
     private func signedURL(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
         let url = try await address.current(context)
         guard secret.isSet else { return url }

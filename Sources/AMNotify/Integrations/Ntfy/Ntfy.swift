@@ -82,6 +82,7 @@ struct Ntfy: Integration {
     }
 
     /// Adds the tags, and the click URL unless the request would then use more than half of its size limit.
+    @inline(never)
     private func decorated(_ needed: JSONObject, _ rendering: Rendering) -> JSONObject {
         var tagged = needed
         let tags = fittingTags(rendering)
@@ -117,6 +118,7 @@ struct Ntfy: Integration {
 
     /// Returns the acknowledge button, or nil if the message has none. When it is pressed, the ntfy app sends
     /// a POST request to the acknowledgement link.
+    @inline(never)
     private func button(_ rendering: Rendering) -> JSONObject? {
         let notification = rendering.notification
         guard let ackDuration, notification.reason != .handover,

@@ -105,6 +105,7 @@ struct AWSAccess: Sendable {
 
     private static let contentType = "application/x-www-form-urlencoded"
 
+    @inline(never)
     private func sign(
         _ url: GoURL, _ service: String, _ fields: [HTTPFields.Field], _ body: [UInt8], _ keys: AWSKeys
     ) -> [HTTPFields.Field] {
@@ -128,6 +129,7 @@ struct AWSAccess: Sendable {
         return url.host.hasSuffix(usual) ? String(url.host.dropLast(usual.count)) : url.host
     }
 
+    @inline(never)
     private static func isWorthAnotherTry(
         _ result: Result<IncomingResponse, TransportFailure>, _ statuses: Set<Int>
     ) -> Bool {
@@ -144,6 +146,7 @@ struct AWSAccess: Sendable {
 
     /// Sleeps with exponential backoff and jitter. Returns false at once if the delay would pass the
     /// deadline.
+    @inline(never)
     private func pause(after number: Int) async -> Bool {
         let limit = min(1000 << number, Self.maxPause)
         let milliseconds = Int(context.machine.randomSource() % UInt64(limit))

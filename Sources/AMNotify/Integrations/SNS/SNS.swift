@@ -64,6 +64,7 @@ package struct SNS: Integration {
         return Receipt(keep: isFIFO ? [LogEntry.ReceiverPair(key: Self.lastID, value: .text(id))] : nil)
     }
 
+    @inline(never)
     private static func url(_ text: String) throws(DeliveryFailure) -> GoURL {
         do throws(URLError) {
             var url = try GoURL(parsing: text)
@@ -75,6 +76,7 @@ package struct SNS: Integration {
     }
 
     /// Renders a template. If it fails, the notification is retried, as in Alertmanager.
+    @inline(never)
     private static func text(
         _ template: MessageTemplate, _ name: String, _ rendering: Rendering
     ) throws(DeliveryFailure) -> String {
@@ -87,6 +89,7 @@ package struct SNS: Integration {
     }
 
     /// The request without its subject, and whether it goes to a FIFO topic.
+    @inline(never)
     private func form(
         _ rendering: Rendering, id: String
     ) throws(DeliveryFailure) -> (AWSForm, isFIFO: Bool) {
@@ -162,6 +165,7 @@ package struct SNS: Integration {
     /// Returns the ID for a FIFO topic, which drops a message if it has seen the same ID within five minutes.
     /// All attempts for a notification have the same ID, on every node. The group's next notification gets a
     /// different one, because the previous ID is part of the hash.
+    @inline(never)
     private static func deduplicationID(_ notification: Notification) -> String {
         var parts = notification.alerts.map { alert in
             let start = alert.startsAt

@@ -46,15 +46,21 @@ package struct Slack: ButtonIntegration {
             client: AttemptHTTPClient(notification, over: context, by: client).limited(
                 to: timeout, of: "slack"),
             rendering: rendering, rejectedBlocks: rejectedBlocks)
-        var receipt = try await send(message, of: notification, by: sender, over: context)
+        var receipt = Receipt()
+        if postsToThread || updatesMessage {
+            receipt = try await replyOrUpdate(with: message, of: notification, by: sender, over: context)
+        } else {
+            _ = try await sender.send(message, .inChannel)
+        }
         if message.blocks != nil {
             receipt.keep = SlackFirstMessage.markingBlocks(in: receipt.keep ?? notification.receiverValues)
         }
         return receipt
     }
 
-    private func send(
-        _ message: SlackMessage, of notification: Notification, by sender: SlackSender,
+    @inline(never)
+    private func replyOrUpdate(
+        with message: SlackMessage, of notification: Notification, by sender: SlackSender,
         over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         if postsToThread {
