@@ -2,6 +2,7 @@
 #
 # Posts an embed to a webhook. Discord accepts 256 characters of `title`, 4,096 of `message` and 2,000 of
 # `content`. Long non-Latin messages can fail even within these limits, so requests are limited to 10,000 bytes.
+# Messages that Discord rejects with 429 are retried one at a time, two seconds apart.
 route:
   receiver: discord
 receivers:
@@ -9,6 +10,3 @@ receivers:
     discord_configs:
       - webhook_url_file: /etc/amserver/discord-webhook
         title: '{{ template "__subject_brief" . }}'
-        # Discord bans an address after 10,000 responses with 429 in ten minutes.
-        # If a storm can have hundreds of groups, set:
-        # pause: 2s

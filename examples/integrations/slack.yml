@@ -1,6 +1,7 @@
 # Slack
 #
-# Posts through an incoming webhook, or with the bot token of an app.
+# Posts through an incoming webhook, or with the bot token of an app. Slack allows a channel one message a second, and
+# does not guarantee to show a burst. `pause: 1s` keeps a storm within that limit, but a page then waits behind it.
 route:
   receiver: slack
   group_by: [alertname]
