@@ -90,6 +90,8 @@ public struct APIShadow: Sendable, Hashable {
     public var apart: [Difference] = []
 
     init(_ json: ResponseMembers) throws(ClientError) {
+        // Differences without their causes would pass the trial.
+        guard json.has("causes") else { throw ClientError(.notUnderstood, "the response has no causes") }
         (since, same, pending) = (try json.time("since"), try json.count("same"), try json.count("pending"))
         peers = try json.texts("peers")
         warmUpEndsAt = json.has("warmUpEndsAt") ? try json.time("warmUpEndsAt") : nil

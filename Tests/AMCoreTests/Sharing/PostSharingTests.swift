@@ -131,14 +131,17 @@ import Testing
         #expect(node.records.map(\.at) == [10, 18])
     }
 
-    @Test func `a refresh waits, has no labels, and leaves before the node does`() {
+    /// A peer has responded to the offer, so the details need not leave.
+    @Test func `a refresh waits, has no labels, and leaves before the node does`() throws {
         var node = Node()
         node.post(0...900)
         node.run(to: 11)
         node.post(0...901)
-        node.run(to: 12)
+        node.run(to: 16)
+        let offer = try #require(node.sent.last { !$0.message.offers.isEmpty })
+        node.receive(from: "a") { $0.repliedNumber = offer.message.offerNumber }
         node.turn([.stop])
-        #expect(node.records.map(\.at) == [10, 12] && node.records.last?.record.body == nil)
+        #expect(node.records.map(\.at) == [10, 16] && node.records.last?.record.body == nil)
     }
 
     // MARK: Offers

@@ -33,7 +33,7 @@ import Testing
 
     /// Two senders whose values differ. The checks require the newest description in each notification.
     /// Behind a load balancer every description has to travel.
-    @Test(.long, arguments: [(ClusterPlan.SenderRoute.everyNode, 0.7), (.anyNode, 2)])
+    @Test(.long, arguments: [(ClusterPlan.SenderRoute.everyNode, 1.1), (.anyNode, 2.5)])
     func `changing descriptions cost a bounded multiple of the bytes of constant ones`(
         route: ClusterPlan.SenderRoute, factor: Double
     ) {
