@@ -38,7 +38,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
-.PHONY: build programs install test test-long test-ui test-release sim mutants run dev fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint lint-workflows list-tests help docs release release-check setup
+.PHONY: build programs install test test-long test-ui test-release sim mutants run dev fuzz bench bench-ui bench-mesh conform wear soak demo format lint lint-workflows list-tests help docs release release-check setup
 
 SERVER := .build-release/release/amserver
 
@@ -141,7 +141,7 @@ list-tests:
 wear: $(if $(AMSERVER),,$(SERVER))
 	@$(SCENARIOS) -n0 --parts wear --scale $(SCALE) --only="$(subst $() ,$(COMMA),$(strip $(ARGS)))"
 
-soak soak-receivers: $(if $(AMSERVER),,$(SERVER))
+soak: $(if $(AMSERVER),,$(SERVER))
 	@$(SCENARIOS) -n0 --capture=no --parts soak --minutes $(MINUTES) --soak-options="$(ARGS)"
 
 format:

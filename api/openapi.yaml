@@ -972,7 +972,7 @@ paths:
         "400": {$ref: "#/components/responses/BadQuery"}
         "404": {$ref: "#/components/responses/UnknownSchedule"}
         "409":
-          description: No route or step reaches the schedule, or the page needs an implicit route and a node is older than 0.7.0.
+          description: No route or step reaches the schedule.
           content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
         default: {$ref: "#/components/responses/NotServed"}
 
@@ -2211,14 +2211,14 @@ components:
           type: array
           items: {$ref: "#/components/schemas/ComingPage"}
         obstacles:
-          description: What mutes the page. Only 0.6.0 reports `groupInterval`.
+          description: What mutes the page.
           type: array
           items:
             type: object
             additionalProperties: false
             required: [type]
             properties:
-              type: {type: string, enum: [silence, inhibition, timeInterval, groupInterval]}
+              type: {type: string, enum: [silence, inhibition, timeInterval]}
               cause:
                 type: string
                 description: >-

@@ -46,7 +46,7 @@ receivers:
     start: 2026-01-05 09:00
     location: Europe/Berlin
   announce: [chat]
-  notify_changes: true              # tells people of overrides and swaps; AMServer 0.7.0 rejects this key
+  notify_changes: true              # tells people of overrides and swaps
   escalate:
   - {after: 15m, receiver: backup}
   - {after: 30m, receiver: everyone}

@@ -63,7 +63,7 @@ groups:
             {{ $labels.instance }} counts {{ $value }} nodes, so notifications may repeat and silences may
             be missing. Check the cluster port for TCP and UDP.
 
-      # The second metric also counts replaced nodes. It is for Alertmanager and for AMServer before 0.8.0.
+      # The second metric also counts replaced nodes. It is for Alertmanager.
       - alert: AlertmanagerClusterFailedPeers
         expr: (amserver_cluster_lost_peers or alertmanager_cluster_failed_peers) > 0
         for: 15m

@@ -11,9 +11,6 @@ if ! git cat-file -e "$commit"; then
 fi
 mkdir -p "$folder"
 git archive "$commit" | tar --extract --directory "$folder"
-# Version 0.5.0 pins no packages, and a newer one may not compile with it.
-scripts/pin-packages.sh
-cp Package.resolved "$folder"
 "$folder/scripts/setup.sh" >&2
 "$folder/scripts/swift.sh" release build --product amserver >&2
 echo "$folder/.build-release/release/amserver"

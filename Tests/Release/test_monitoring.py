@@ -90,7 +90,7 @@ FAULTS = [
     ("alertmanager_config_last_reload_successful", "0x30", 1, "AlertmanagerFailedReload"),
     ("alertmanager_config_hash", "8x30", 1, "AlertmanagerConfigInconsistent"),
     ("alertmanager_cluster_members", "1x30", 1, "AlertmanagerMembersInconsistent"),
-    # The node does not have the metric, as in 0.7.0.
+    # An Alertmanager does not have the metric.
     ("amserver_cluster_lost_peers", "_x30", 1, "AlertmanagerClusterFailedPeers"),
     ("amserver_cluster_lost_peers", "1x30", 1, "AlertmanagerClusterFailedPeers"),
     ("alertmanager_alerts_invalid_total", "0+1x30", 1, "AMServerInvalidAlerts"),

@@ -86,11 +86,10 @@ def test_whoever_has_acknowledged_can_escalate(page: Page, team: Deployment) -> 
 
 
 @pytest.mark.failing_requests
-@pytest.mark.parametrize(("status", "is_enabled"), [(409, False), (405, True)])
+@pytest.mark.parametrize(("status", "is_enabled"), [(409, False), (502, True)])
 def test_only_a_refusal_blocks_the_dialog(
     page: Page, team: Deployment, status: int, is_enabled: bool
 ) -> None:
-    """A node of 0.4.0 has no preview, and answers 405."""
     page.route("**/alerts/escalate?*", lambda route: route.fulfill(status=status, json="the reason"))
     visit(page, team.url, f"alert/{team.fingerprint(team='db')}")
     click(page, "Escalate now")

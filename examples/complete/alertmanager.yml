@@ -33,7 +33,7 @@ heartbeats:
 receivers:
   - name: on-call
     on_call: [{receivers: [engineer-1, engineer-2], start: 2026-01-05 09:00, location: Europe/Berlin}]
-    notify_changes: true   # tells people of overrides and swaps; AMServer 0.7.0 rejects this key
+    notify_changes: true   # tells people of overrides and swaps
     escalate:
       - {after: 15m, receiver: mailbox}
       - {after: 1m, if: failed, receiver: mailbox}

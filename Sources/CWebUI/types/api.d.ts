@@ -282,7 +282,7 @@ interface ApiPageOutlook {
     if?: string;
   }[];
   obstacles: {
-    type: "silence" | "inhibition" | "timeInterval" | "groupInterval";
+    type: "silence" | "inhibition" | "timeInterval";
     cause?: string;
     until?: string;
     outlastsPage?: boolean;

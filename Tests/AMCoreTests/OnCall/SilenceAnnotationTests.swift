@@ -104,7 +104,7 @@ struct SilenceAnnotationTests {
         ("friday-mon, wed, sun America/Port-au-Prince", "fri,sat,sun,mon,wed America/Port-au-Prince"),
         ("Tuesday, thu", "Tuesday, thu"),
     ])
-    func `ranges of days are stored as the lists that older nodes read`(posted: String, stored: String) {
+    func `ranges of days are stored as lists`(posted: String, stored: String) {
         var scene = Self.scene()
         scene.set(SilenceDraft("A", 100...600, ["amserver_repeat": posted]), at: 0)
         #expect(Self.upcoming(scene).map { $0.annotations["amserver_repeat"] } == [stored])

@@ -9,7 +9,7 @@ import Testing
 @Suite(.exclusive) struct KeptConnectionTests {
     /// What a peer does with its connection after the first message.
     enum Peer: CaseIterable {
-        /// As an Alertmanager or an older node.
+        /// As an Alertmanager.
         case closes
         case staysSilent
         case sendsSomethingElse

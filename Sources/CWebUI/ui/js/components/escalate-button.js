@@ -94,7 +94,7 @@ async function previewEscalation(url) {
   } catch (error) {
     const reason = capitalize(messageOf(error)).replace(/\.?$/, ".");
     if (error instanceof HttpError && error.status === 409) return { text: reason, isRefused: true };
-    // A lost request, or an older node behind the same address, must not keep anybody from asking for help.
+    // A lost request must not keep anybody from asking for help.
     return { text: `It is not known who is next. ${reason}` };
   }
 }

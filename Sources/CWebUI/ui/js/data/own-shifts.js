@@ -9,7 +9,7 @@ const ownShiftsQuery = new ScheduleQuery((name) =>
   getJson(`${API_OWN}/oncall/me`, { createdBy: name || null }),
 );
 
-/** Undefined until the server has answered, and if it has no schedules or is older than 0.6.0. */
+/** Undefined until the server has answered, and if it has no schedules. */
 export function ownShifts() {
   return store.has("pages") ? ownShiftsQuery.read(store.user) : undefined;
 }

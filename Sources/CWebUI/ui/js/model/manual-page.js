@@ -103,8 +103,6 @@ export function pageWarnings({ receiver, notOnCall, obstacles, forecast, onlyThi
       silence: `A silence${cause ? ` by ${isolateText(cause)}` : ""} mutes this page${end}.`,
       inhibition: `${cause ? `The alert ${isolateText(cause)}` : "Another alert"} inhibits this page while it fires.`,
       timeInterval: `The time interval ${isolateText(cause)} holds this page back${end}.`,
-      // Only from a node of 0.6.0 behind the same load balancer.
-      groupInterval: `It joins a group that was notified recently, and waits${end} (group_interval).`,
     }[type];
   });
   if (obstacles.some(({ outlastsPage }) => outlastsPage)) sentences.push("The page times out first.");
