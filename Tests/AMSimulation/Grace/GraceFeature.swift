@@ -80,7 +80,9 @@ final class GraceFeature: Feature {
     func begin(in site: Site) {
         for (i, incident) in incidents.enumerated() {
             let lastPost = max(Self.start, incident.expiry - Prometheus.alertLife)
-            for at in stride(from: Self.start, to: lastPost, by: Prometheus.evaluation) + [lastPost] {
+            // A job's last run begins after its previous post. Otherwise that post would count as repeated.
+            let limit = incident.sender == .job ? lastPost - 31 : lastPost
+            for at in stride(from: Self.start, to: limit, by: Prometheus.evaluation) + [lastPost] {
                 post(incident, at: at, Self.start...min(at + Prometheus.alertLife, incident.expiry), in: site)
             }
             for at in stride(from: incident.repostedAt, to: incident.end + 360, by: Prometheus.evaluation) {
