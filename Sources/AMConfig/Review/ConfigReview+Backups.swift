@@ -73,11 +73,14 @@ extension ConfigReview {
         let names = route.activeTimeIntervals + route.muteTimeIntervals
         let intervals = settings.timeIntervals.filter { names.contains($0.name) }.flatMap(\.elements)
         let changing = schedules.filter { settings.schedule(named: $0.name) != nil }
+        // Skip the time before a rotation that has already started. Those combinations do not return.
+        let starts: [Timestamp] = schedules.flatMap { $0.rotations.dropLast() }.map(\.startsAt)
+        let begin: Timestamp = starts.filter { $0 <= options.now ?? $0 }.max() ?? .zero
         var seen = Set<[Lineup.Assignment]>()
         return ScheduleOutlook.years(of: schedules.map { ScheduleOutlook($0, in: options.year) })
             .flatMap { Schedule.divide($0, by: changing, and: intervals) }.map(\.lowerBound)
             .compactMap { at -> Lineup? in
-                guard settings.intervals(muting: route, at: at).isEmpty else { return nil }
+                guard begin <= at, settings.intervals(muting: route, at: at).isEmpty else { return nil }
                 let levels = schedules.map {
                     Lineup.Assignment(participant: $0.participant(at: at), rotation: $0.rotation(at: at))
                 }

@@ -252,6 +252,15 @@ struct ScheduleFindingTests {
         ),
         ([rotation("b", in: "past"), rotation("a, b, c")], [rotation("b, c, a")], []),
         ([rotation("a, b, c, d")], [rotation("b, c, a")], ["warning own-backup 4"]),
+        // Only one of the schedules gets a new rotation, or both do.
+        (
+            ["{receivers: [b], start: 2031-01-06 09:00}", rotation("a")], [rotation("b")],
+            ["warning own-backup 4"]
+        ),
+        (
+            ["{receivers: [b], start: 2031-01-06 09:00}", rotation("a")],
+            ["{receivers: [a], start: 2031-01-06 09:00}", rotation("b")], []
+        ),
     ]
 
     @Test(arguments: backups)
