@@ -30,7 +30,7 @@ struct SuspendedEscalation: Sendable {
     func continues(by review: EscalationReview) -> Bool {
         review.freeAlerts.contains { alert in
             guard let end = ends[alert.hash] else { return false }
-            return isRepeated(alert, despite: end, review) || hasOnlyDipped(alert, review)
+            return isRepeated(alert, despite: end, review) || hasOnlyDipped(alert, at: end, review)
         }
     }
 
@@ -47,10 +47,12 @@ struct SuspendedEscalation: Sendable {
     }
 
     /// Whether the alert has begun again, but the receiver still has it as firing and gets no new page.
-    private func hasOnlyDipped(_ alert: EscalationReview.FreeAlert, _ review: EscalationReview) -> Bool {
-        // After a long gap, the log may lack a resolution that a peer has sent.
+    private func hasOnlyDipped(
+        _ alert: EscalationReview.FreeAlert, at end: Timestamp, _ review: EscalationReview
+    ) -> Bool {
+        // Across a long gap, the alert may have been over for days, or a peer may have reported its end.
         // Scene: `a node that was paused for long does not take a return for a dip`
-        guard !review.longGaps.contains(where: { stoppedAt < $0.end }) else { return false }
+        guard !review.longGaps.contains(where: { end < $0.end }) else { return false }
         return review.undelayed.map(\.entry).contains { entry in
             // An entry from after the return is a peer's page for a new incident.
             // Scene: `a peer's page for the next incident does not resume the timer`

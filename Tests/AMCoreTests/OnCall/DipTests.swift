@@ -58,6 +58,27 @@ struct DipTests {
         #expect(scene.times(of: "backup", until: 200) == [90])
     }
 
+    /// The alert expires while the server is down, and is unconfirmed from 300 until its sender returns.
+    @Test(arguments: [(0.0, 510), (400, 900)])
+    func `after a long gap, only an alert with its old start resumes the timer`(start: Double, step: Int) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 500)]))
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 100)
+        scene.restart(after: 200)
+        scene.advance(to: 400)
+        scene.post(["alertname": "A"], from: start, until: 9_000)
+        #expect(scene.pages(until: 950) == ["\(step) backup +A not acknowledged"])
+    }
+
+    @Test func `the timer resumes for an alert that has expired in a short restart`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 500)]))
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 230)
+        scene.restart(after: 20)
+        scene.fire("A", at: 350)
+        #expect(scene.pages(until: 950) == ["510 backup +A not acknowledged"])
+    }
+
     /// The first page is sent at 30, and the step is due at 110.
     @Test(.long, arguments: [(70.0, 110), (100, 116)], [false, true])
     func `three nodes send the step once`(dip: (start: Double, step: Int), losesFirstNode: Bool) {
@@ -116,7 +137,7 @@ struct DipTests {
         scene.dip("A", 30...45)
         scene.advance(to: 60)
         scene.post(["alertname": "A"], from: 0, until: 9_000)
-        #expect(scene.times(of: "backup", until: 150) == [111])
+        #expect(scene.times(of: "backup", until: 150) == [90])
     }
 
     @Test func `an alert that was acknowledged starts the timer again`() {
@@ -140,8 +161,8 @@ struct DipTests {
         #expect(scene.times(of: "backup", until: 250) == [step])
     }
 
-    /// Without a step, the end of an inhibition pages nobody, and only the flush at 110 notices it.
-    @Test(arguments: [("A", 190), ("B", 90)])
+    /// Without a step, the end of an inhibition pages nobody, and only the review at 106 notices it.
+    @Test(arguments: [("A", 186), ("B", 90)])
     func `an alert that returns while it is inhibited starts the timer again`(inhibited: String, call: Int)
         throws
     {

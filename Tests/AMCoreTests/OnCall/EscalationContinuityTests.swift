@@ -59,13 +59,16 @@ struct EscalationContinuityTests {
     func `a count that began without a notification stops when its alert is held or muted`(
         annotations: LabelSet
     ) {
-        var scene = EngineScene(.onCall(steps: [.to("backup", after: 100)]), firing: "A")
+        let settings = Settings.onCall(
+            steps: [.to("backup", after: 100)], route: { $0.groupInterval = .minutes(5) })
+        var scene = EngineScene(settings, firing: "A")
         scene.resolve("A", at: 50)
-        scene.fire("A", at: 65)
-        scene.fire("B", at: 70)
-        scene.set(SilenceDraft("A", 80...9_000, annotations), at: 80)
-        let steps = scene.pages(until: 300).filter { $0.hasSuffix("not acknowledged") }
-        #expect(steps.map { $0.prefix(10) } == ["210 backup"])
+        scene.standStill(for: 200)
+        scene.fire("A", at: 265)
+        scene.fire("B", at: 270)
+        scene.set(SilenceDraft("A", 280...9_000, annotations), at: 280)
+        let steps = scene.pages(until: 500).filter { $0.hasSuffix("not acknowledged") }
+        #expect(steps.map { $0.prefix(10) } == ["410 backup"])
     }
 
     /// The acknowledgement of the first incident ends last. Both end while one sender gives A a later start.

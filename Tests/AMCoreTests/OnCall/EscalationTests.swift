@@ -54,18 +54,10 @@ struct EscalationTests {
             ])
     }
 
-    @Test(arguments: [false, true]) func `alerts that are back after a short mute or end are counted anew`(
-        isMute: Bool
-    ) {
+    @Test func `alerts that are back after a short mute are counted anew`() {
         var scene = EngineScene(Self.twoSteps, firing: "A")
-        if isMute {
-            scene.set(SilenceDraft("A", 120...150), at: 120)
-        } else {
-            scene.resolve("A", at: 120)
-            scene.fire("A", at: 150)
-        }
-        let page = isMute ? ["150 team +A no longer muted"] : []
-        #expect(scene.pages(until: 600) == page + ["400 backup +A not acknowledged"])
+        scene.set(SilenceDraft("A", 120...150), at: 120)
+        #expect(scene.pages(until: 600) == ["150 team +A no longer muted", "400 backup +A not acknowledged"])
     }
 
     @Test(arguments: [true, false])

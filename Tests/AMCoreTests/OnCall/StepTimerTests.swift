@@ -121,16 +121,17 @@ struct StepTimerTests {
         #expect(scene.times(of: "call", until: 300) == [260])
     }
 
-    /// The timer starts again at 65 without a page, and B is first paged at 135.
+    /// After the pause, the timer starts again at 265 without a page, and B is first paged at 335.
     @Test func `an acknowledgement stops the timer although the page of a step hangs`() {
-        var scene = EngineScene(
-            .onCall(steps: [.to("backup", after: 60), .to("all", after: 100)]), firing: "A")
+        let steps: [EscalationStep] = [.to("backup", after: 60), .to("all", after: 100)]
+        var scene = EngineScene(.onCall(steps: steps, route: { $0.groupInterval = .hours(1) }), firing: "A")
         scene.hang("backup")
         scene.resolve("A", at: 50)
-        scene.fire("A", at: 65)
-        scene.fire("B", at: 130)
-        scene.acknowledge("A", 135...900)
-        #expect(scene.times(of: "all", until: 250) == [235])
+        scene.standStill(for: 200)
+        scene.fire("A", at: 265)
+        scene.fire("B", at: 330)
+        scene.acknowledge("A", 335...900)
+        #expect(scene.times(of: "all", until: 450) == [435])
     }
 
     /// Only the second node has B, and waits from 130 to 145 to page for it.
