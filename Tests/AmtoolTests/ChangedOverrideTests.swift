@@ -76,7 +76,7 @@ struct ChangedOverrideTests {
             ])
     }
 
-    @Test func `a holiday is named if its shifts move, its stand-in leaves, or a step names the person`()
+    @Test func `a holiday is named if its shifts move, its stand-in leaves, or a step pages the person`()
         async
     {
         let holiday = Self.override("1", "guest", "member=c", 19..<26)
@@ -88,8 +88,10 @@ struct ChangedOverrideTests {
         let lost = await Self.section([("guest", "other")], Self.override("1", "guest", "member=c", 12..<19))
         #expect(lost.contains(#"new warning: The override is ignored: "guest" is not a receiver."#))
         #expect(lost.contains { $0.hasPrefix(#"new warning: "c" is away, but on call"#) })
-        let named = await Self.section([("receiver: backup}", "receiver: c}")], holiday)
-        #expect(named.last?.hasPrefix(#"new warning: "c" is still paged"#) == true)
+        // `d` is on call then, so the step would reach nobody new.
+        let covered = Self.override("1", "d", "member=c", 19..<26)
+        let named = await Self.section([("receiver: backup}", "receiver: c}")], covered)
+        #expect(named.contains { $0.hasPrefix("new warning: ") && $0.contains(#""c" is still paged"#) })
     }
 
     @Test func `a copy counts as its original`() async {

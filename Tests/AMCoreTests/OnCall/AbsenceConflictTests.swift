@@ -67,7 +67,7 @@ struct AbsenceConflictTests {
         settings.receivers.append(Receiver(name: "lead"))
         settings.schedules.append(Schedule(name: "lead", rotations: [Rotation(participants: ["two"])]))
         var scene = EngineScene(settings, firing: "A")
-        let draft = SilenceDraft.override(by: "team", of: nil, for: "two", 0...900)
+        let draft = SilenceDraft.override(by: "team", of: nil, for: "two", 0...250)
         let warnings = try OverridePreview(draft, in: scene.value.view(), at: scene.now.wall).warnings
         scene.set(draft, at: 0)
         #expect(scene.pages(until: 100) == ["60 team +A not acknowledged"])

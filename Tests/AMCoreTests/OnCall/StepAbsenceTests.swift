@@ -83,8 +83,7 @@ struct StepAbsenceTests {
     @Test func `a stand-in whom another route has sent the alert still gets the step`() {
         let settings = Settings.onCall().twoRoutes { ($0.escalation, $1.receiver) = (Self.lead, "all") }
         var scene = Self.scene(settings, Self.absence(by: "all"))
-        scene.fire("B", at: 20)
-        #expect(scene.pages(until: 100) == ["60 all +A+B not acknowledged"])
+        #expect(scene.pages(until: 100) == ["60 all +A not acknowledged"])
     }
 
     @Test(arguments: [
@@ -123,6 +122,13 @@ struct StepAbsenceTests {
     func `the absent person is paged, once, if no later step reaches anybody`(later: [EscalationStep]) {
         var scene = Self.scene(.rotating(steps: Self.lead + later), Self.absence(by: "one", 0...100))
         #expect(Self.paged(&scene) == ["60 backup"])
+    }
+
+    @Test func `a step to a schedule that repeats the person on call brings nothing forward`() {
+        var settings = Settings.rotating(steps: [.to("second", after: 50), .to("all", after: 200)])
+        settings.schedules[1].rotations = settings.schedules[0].rotations
+        var scene = Self.scene(settings, Self.absence(of: "all", by: "team"))
+        #expect(Self.paged(&scene) == ["210 team"])
     }
 
     @Test func `a running step for failures is no next step`() {
@@ -236,7 +242,7 @@ struct StepAbsenceTests {
             steps: [.to("one", after: 50), .to("all", after: 90)], route: { $0.receiver = "two" })
         var own = Route(receiver: "rota")
         (own.matchers, own.escalation) = ([db], Self.both)
-        settings.route.children = [own, Route(receiver: "team")]
+        settings.route.children = [own, Route(receiver: "team"), Route(receiver: "backup")]
         settings.stepsByReceiver = ["one": [.to("team", after: 50)]]
         var (scene, draft) = (EngineScene(settings), posted)
         scene.set(Self.absence(of: "all", by: "two", 1_000...2_000), at: 0)

@@ -22,7 +22,7 @@ def configuration(url: str, step: dict[str, str]) -> str:
 
 def test_the_stand_in_gets_the_step_but_not_a_manual_page(start_server, machine, amtool, receiver):
     server = start_server(configuration(receiver.url, {}))
-    tool = amtool, f"--alertmanager.url={server.url}"
+    tool = amtool, f"--alertmanager.url=http://127.0.0.1:{server.port}"
     machine.run(*tool, "oncall", "override", "deputy", "--for=lead", "--duration=1d", "--author=lead")
     machine.run(*tool, "alert", "add", "DiskFull")
     receiver.awaited("POST", count=2)
