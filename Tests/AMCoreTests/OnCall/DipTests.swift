@@ -59,15 +59,14 @@ struct DipTests {
     }
 
     /// The alert expires while the server is down, and is unconfirmed from 300 until its sender returns.
-    @Test(arguments: [(0.0, 510), (400, 900)])
-    func `after a long gap, only an alert with its old start resumes the timer`(start: Double, step: Int) {
+    @Test(arguments: [0.0, 400]) func `the timer resumes when an unconfirmed alert returns`(start: Double) {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 500)]))
         scene.post(["alertname": "A"], until: 240)
         scene.advance(to: 100)
         scene.restart(after: 200)
         scene.advance(to: 400)
         scene.post(["alertname": "A"], from: start, until: 9_000)
-        #expect(scene.pages(until: 950) == ["\(step) backup +A not acknowledged"])
+        #expect(scene.pages(until: 950) == ["510 backup +A not acknowledged"])
     }
 
     @Test func `the timer resumes for an alert that has expired in a short restart`() {
