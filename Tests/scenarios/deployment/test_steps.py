@@ -9,7 +9,8 @@ pytestmark = [pytest.mark.ci, pytest.mark.part("recipes")]
 
 def configuration(url: str, step: dict[str, str]) -> str:
     people = [
-        {"name": name, "webhook_configs": [{"url": f"{url}/{name}"}]} for name in ("engineer", "deputy", "lead")
+        {"name": name, "webhook_configs": [{"url": f"{url}/{name}"}]}
+        for name in ("engineer", "deputy", "lead")
     ]
     route = {
         "receiver": "engineer",
