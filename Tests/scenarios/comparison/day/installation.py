@@ -25,7 +25,9 @@ from scenarios.comparison.day.script import (
 
 
 class Installation:
-    def __init__(self, world: World, name: str, program: Path, nodes: int, grace: float | None = None) -> None:
+    def __init__(
+        self, world: World, name: str, program: Path, nodes: int, grace: float | None = None
+    ) -> None:
         """`grace` is None for a program that may lack --alerts.resolve-grace."""
         self.world, self.clock, self.name, self.grace = world, world.clock, name, grace
         self.diary = world.day.diaries[name] = Diary(resolve_grace=grace or 0)
