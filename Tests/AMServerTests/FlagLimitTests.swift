@@ -80,7 +80,8 @@ import Testing
     @Test func `the resolve grace is the engine's default, except on a shadow`() throws {
         #expect(try TestNode.options([]).resolveGrace == EngineOptions.defaultResolveGrace)
         #expect(try TestNode.options(["--shadow"]).resolveGrace == .zero)
-        #expect(try TestNode.options(["--shadow", "--alerts.resolve-grace=20m"]).resolveGrace == .minutes(20))
+        let explicit = try TestNode.options(["--shadow", "--alerts.resolve-grace=20m"])
+        #expect(explicit.resolveGrace == .minutes(20))
     }
 
     @Test(arguments: ["-1s", "169h", "soon"]) func `a resolve grace outside its range is rejected`(

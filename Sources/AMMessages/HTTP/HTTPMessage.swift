@@ -1,6 +1,5 @@
 internal import AMBytes
 
-
 /// The header fields of an HTTP message, in order. Names are case-insensitive.
 package struct HTTPFields: Sendable, Equatable {
     /// One field as it is sent.
