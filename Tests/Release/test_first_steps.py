@@ -9,7 +9,7 @@ from support import ENVIRONMENT, ROOT, Case, artifact, run
 class FirstSteps(Case):
     def test_getting_started_leads_from_the_archive_to_a_notification(self) -> None:
         page = (ROOT / "docs/guides/getting-started.md").read_text()
-        _dev, _run, unpack, server, receiver, alert, *_ = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
+        _build, unpack, server, receiver, alert, *_ = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
         downloads = self.folder()
         shutil.copy(artifact("*.tar.gz"), downloads)
         run("bash", "-ec", f"cd {downloads}\n{unpack}", env=ENVIRONMENT)
