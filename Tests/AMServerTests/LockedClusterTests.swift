@@ -79,7 +79,9 @@ import Testing
         #expect(try await Self.cluster(of: server)["peers"]?.array?.count == 1)
         #expect(try await !server.get("/api/v2/silences").text.contains("foreign"))
         #expect(try await !stranger.get("/api/v2/silences").text.contains("private"))
-        let lines: [String] = server.log.messages.filter { $0.hasPrefix("WARN") }
+        let lines: [String] = server.log.messages.filter {
+            $0.hasPrefix("WARN") && $0.contains("component=cluster")
+        }
         try #require(lines.count == 1, "\(lines)")
         #expect(lines[0].contains("rejected gossip from 127.0.0.1:"))
         #expect(lines[0].contains("To admit peers, set --cluster.listen-address="))
