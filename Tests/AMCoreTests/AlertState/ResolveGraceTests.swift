@@ -191,7 +191,7 @@ struct ResolveGraceTests {
     {
         var scene = ClusterScene(.simple(wait: 10, interval: 100), count: 3) { node, options in
             options.cluster?.sharesAlerts = sharesAlerts
-            if graced.contains(node) { options.resolveGrace = .seconds(600) }
+            options.resolveGrace = .seconds(graced.contains(node) ? 600 : 0)
         }
         scene.generatorURL = .prometheusURL
         for second in [20.0, 330] {

@@ -43,7 +43,8 @@ import Testing
                     (0..<3).allSatisfy { network.listed($0).count == 1 } ? nil : "seed \(seed) lists"
                 })
             if network.summaries != ["+1 -0"] { faults.append("seed \(seed): \(network.summaries)") }
-            network.run(to: 1700)
+            // The sender posts no end, so the resolve grace passes first.
+            network.run(to: 1700 + 1200)
             if network.summaries != ["+1 -0", "+0 -1"] {
                 faults.append("seed \(seed): end \(network.summaries)")
             }

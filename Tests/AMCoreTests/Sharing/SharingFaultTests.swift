@@ -73,7 +73,8 @@ import Testing
             network.post("A", to: 1, from: 40, until: 509)
             network.run(to: 600)
             _ = network.feed("B", from: 620, to: 900, choose: { _ in [0, 1, 2] })
-            network.run(to: 1400)
+            // The sender posts no end of B, so the resolve grace passes first.
+            network.run(to: 1400 + 1200)
             let sent = network.sent.map { one in
                 one.notification.alerts.map { ($0.labels["alertname"] ?? "") + ($0.isResolved ? "-" : "+") }
                     .joined()
@@ -131,7 +132,7 @@ import Testing
                 let lists = (0..<3).map { network.listed($0) }
                 return lists.allSatisfy { $0.count == 1 } ? nil : "\(lists)"
             })
-        network.run(to: 2600)
+        network.run(to: 2600 + 1200)
         #expect(faults.isEmpty && network.summaries == ["+1 -0", "+0 -1"], "\(faults) \(network.summaries)")
     }
 
