@@ -106,9 +106,8 @@ class Deployment(contextlib.ExitStack):
 
     def silences(self, comment: str = "") -> list[Json]:
         """Those that have not expired and whose comment contains the text, including overrides."""
-        status, answer = self.server.json(
-            "GET", f"{self.prefix}/api/amserver/v1/silences", None, PATIENCE / 1000
-        )
+        target, headers = f"{self.prefix}/api/v2/silences", {"AMServer-Overrides": "include"}
+        status, _, answer = self.server.request("GET", target, None, headers, PATIENCE / 1000)
         assert status == 200, answer
         return [
             one
