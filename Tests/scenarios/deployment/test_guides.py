@@ -37,6 +37,19 @@ def test_the_manual_shows_the_files_of_the_examples():
     subprocess.run([sys.executable, ROOT / "scripts/include_examples.py", "--check"], check=True)
 
 
+def test_the_readme_leads_to_a_first_notification(reader):
+    section = (ROOT / "README.md").read_text().split("\n## Run it\n")[1].split("\n## ")[0]
+    webhook, post = re.findall(r"```sh\n(.*?)```", section, re.DOTALL)[1].split("\n", 1)
+    port = free_port()
+    reader.replacements |= {"http://127.0.0.1:5001": f"http://127.0.0.1:{port}", "localhost:9093": reader.url}
+    reader.configure((ROOT / "examples/alertmanager.yml").read_text())
+    reader.machine.write("examples/demo/receiver.py", (ROOT / "examples/demo/receiver.py").read_text())
+    reader.start("amserver", ALONE)
+    reader.machine.start("receiver", port, *webhook.split(" &")[0].replace("5001", str(port)).split())
+    reader.type(post)
+    (printed,) = re.findall(r"it prints `(.*?)`", section)
+    eventually(printed, lambda: printed in reader.machine.log("receiver"))
+
 def test_the_readme_validates_survives_a_kill_and_calls_the_api(reader):
     section = (ROOT / "README.md").read_text().split("\n## Use it\n")[1].split("\n## ")[0]
     validate, cluster, api = re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
