@@ -9,12 +9,14 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 
-from scenarios.comparison.stories.script import RESEND_INTERVAL, SOURCE, UNCONFIRMED, Settings
+from scenarios.comparison.stories.script import RESEND_INTERVAL, RESOLVE_GRACE, SOURCE, UNCONFIRMED, Settings
 
 # After a crash, a server cannot tell whether an alert was repeated in its last seconds.
 UNWRITTEN = 3.0
 # For so long after a start, a server waits for the senders to contradict a resolution that it has stored.
 RESEND_WINDOW = 135.0
+# A repeat of Prometheus earns the resolve grace if its alert began longer ago than this.
+MARKING_AGE = 5.0
 
 
 @dataclass(frozen=True)
@@ -37,7 +39,8 @@ class State(Enum):
     FIRING = auto()
     # Resolved by its sender, expired, or never posted.
     RESOLVED = auto()
-    # Expired, but a server that was down or stood still cannot know whether its sender still repeats it.
+    # Expired, but a server that was down or stood still cannot know whether its sender still repeats it. Or
+    # it is in its resolve grace.
     UNCONFIRMED = auto()
 
 
@@ -50,6 +53,7 @@ class Post:
     description: str
     # Whether the servers were down, or the rule was pending after a restart.
     is_lost: bool
+    is_from_prometheus: bool = False
 
 
 @dataclass
@@ -119,6 +123,8 @@ class Facts:
         if lost and lost[0].request.begin < resolved and all(one.expires for one in lost):
             resolved = max(one.expires.begin for one in lost if one.expires)
         yield State.RESOLVED, Span(resolved)
+        if post.is_from_prometheus and post.starts + MARKING_AGE < post.request.end:
+            remembered += RESOLVE_GRACE
         for gap in sorted(self.outages + self.standstills, key=lambda one: one.begin):
             if post.request.begin < gap.end and gap.begin < remembered + UNWRITTEN:
                 remembered = max(remembered, gap.end + UNCONFIRMED)

@@ -16,6 +16,7 @@ from scenarios.comparison.stories.script import (
     NEWCOMERS,
     PENDING,
     RESEND_INTERVAL,
+    RESOLVE_GRACE,
     Action,
     Batch,
     Event,
@@ -90,6 +91,7 @@ class BatchPlayer:
         self.batch = batch
         self.answers: dict[str, int | None] = {}
         self.ours = Program("AMServer", ours, folder, batch, self.answers)
+        self.ours.flags.append(f"--alerts.resolve-grace={RESOLVE_GRACE:.0f}s")
         self.theirs = Program("Alertmanager", theirs, folder, batch, self.answers)
         self.programs = (self.ours, self.theirs)
         self.outages: list[Span] = []
@@ -292,11 +294,12 @@ class StoryPlayer:
 
     def record_post(self, alert: SentAlert, request: Span) -> None:
         is_lost = not self.batch.is_up or alert.is_pending(request.begin)
-        post = Post(request, alert.starts, alert.expiry(request), alert.description, is_lost)
+        is_prometheus = alert.sender in (Sender.PROMETHEUS, Sender.REBOOTED)
+        post = Post(request, alert.starts, alert.expiry(request), alert.description, is_lost, is_prometheus)
         self.facts.posts[alert.name].append(post)
         if alert.resolved:
             repeats_until = alert.resolved + self.story.resends_resolved_for
-            repeats = alert.sender in (Sender.PROMETHEUS, Sender.REBOOTED) and request.begin < repeats_until
+            repeats = is_prometheus and request.begin < repeats_until
         else:
             repeats = alert.sender is not Sender.ONCE
         alert.next_post = request.begin + RESEND_INTERVAL if repeats else math.inf

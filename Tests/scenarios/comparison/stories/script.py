@@ -11,6 +11,8 @@ BATCH_SIZE = 10
 RESEND_INTERVAL, LIFETIME = 2.0, 8.0
 # For how long the rules of a restarted Prometheus are pending, and an alert that ran out is unconfirmed.
 PENDING, UNCONFIRMED = LIFETIME + 1, 4 * LIFETIME
+# With default timers, both waits take 20 minutes.
+RESOLVE_GRACE = UNCONFIRMED
 DOWNTIMES = [0, 1, 5, 7, 10, 14]
 # The `group_interval` of every third story. A page that waits for it in place of `group_wait` stands out.
 LONG_INTERVAL = 10
