@@ -7,7 +7,7 @@ extension Scenario {
     static func pages(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
         var figures = Figures()
         // Alertmanager has no live updates.
-        guard settings.servers.first?.command == command else { return figures }
+        guard settings.isAMServer(command) else { return figures }
         try Session.with(settings, command, configuration: ConfigurationText.quiet) {
             (session: Session) throws(BenchError) in
             let alerts = Request.posts(of: 0..<watchedAlerts, batch: 64, by: AlertWriter())

@@ -24,7 +24,9 @@ extension Scenario {
             interval: "\(interval)s", port: receiver.port)
         var figures = Figures()
         // Otherwise the first flush would wait for the cluster to settle, and count for the second evaluation.
-        let flags = ["--cluster.settle-timeout=1s"]
+        var flags = ["--cluster.settle-timeout=1s"]
+        // The default grace outlasts the run, so AMServer would save the work of the resolved notifications.
+        if settings.isAMServer(command) { flags.append("--alerts.resolve-grace=2s") }
         try Session.withCluster(of: count, settings, command, configuration: text, flags: flags, loop: loop) {
             (nodes: [Session]) throws(BenchError) in
             let load = ProductionLoad(scale: settings.scale, interval: interval)

@@ -82,6 +82,11 @@ struct Settings {
         }
     }
 
+    /// Whether a command runs a build of AMServer, and so has its flags and its API.
+    func isAMServer(_ command: String) -> Bool {
+        command == servers.first?.command || command == previous?.command
+    }
+
     /// A number of alerts, groups or receivers at the scale of this run.
     func scaled(_ count: Int) -> Int { max(count * scale / 100, 1) }
 }
