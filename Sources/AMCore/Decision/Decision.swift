@@ -170,7 +170,9 @@ enum Decision: Sendable {
         // may list alerts that resolved long ago, and waiting for them would make the next incident look like
         // a repeat.
         // Scene: `without send_resolved, an incident just after a restart in a cluster pages`
-        return rules.isEntryForeign || rules.integration.sendResolved
+        // The same holds for a foreign entry, so it gets only the resend window, and not the resolve grace.
+        // Scene: `without send_resolved, a new incident in the grace after a switch pages`
+        return rules.integration.sendResolved || rules.isEntryForeign && rules.awaitsSenders
     }
 
     /// The alerts of the log entry that may still fire, although the group lacks them.

@@ -136,6 +136,20 @@ import Testing
         let resolved = "\(grace == 0 ? 410 : 1_410) team -B all alerts resolved"
         #expect(scene.pages(until: 1_900, after: 200) == (!isRepeated && sendResolved ? [resolved] : []))
     }
+
+    /// The inherited entry still lists `B`, whose end was never logged. Alertmanager pages at 810 too.
+    @Test(arguments: [0, 1_200] as [Int64])
+    func `without send_resolved, a new incident in the grace after a switch pages`(grace: Int64) {
+        var scene = EngineScene(.onCall(integration: { $0.sendResolved = false }), firing: "A", "B")
+        scene.resolve("B", at: 50)
+        scene.advance(to: 200)
+        (scene.disk.alerts, scene.disk.groups, scene.disk.aliveAt) = ([:], [:], nil)
+        scene.restart(.withGrace(grace))
+        scene.fire("A", at: 210)
+        scene.resolve("A", at: 400)
+        scene.fire("B", at: 800)
+        #expect(scene.pages(until: 900, after: 200) == ["810 team +B first notification"])
+    }
 }
 
 extension EngineScene {
