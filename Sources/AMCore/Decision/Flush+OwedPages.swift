@@ -23,7 +23,9 @@ extension Flush {
             // Nor if a peer has notified the group since this node last knew the alert's state. That
             // notification would have listed the alert if it were still firing.
             // Scene: `a stored gap from the future does not hide what a peer has sent`
-            if lastContact < notifiedAt { continue }
+            // A safe start forgets the gaps, so only the alert's last post shows when that was.
+            // Scene: `an expired alert pages after a safe start although its group has notified before`
+            if max(lastContact, alert.times.updatedAt) < notifiedAt { continue }
             // Nor if a peer has supplied it after its expiry. This node cannot know whether it was inhibited.
             // Scene: `a supplied alert is owed no page`
             if tables.gapTracker.hasResolveGrace(alert.times),

@@ -41,6 +41,16 @@ struct UnrepeatedAlertTests {
         #expect(fields.contains(LogField("kept_alerts", .int(2))))
     }
 
+    @Test func `an expired alert pages after a safe start although its group has notified before`() {
+        var scene = Self.stormy()
+        scene.post(["alertname": "Job"], until: 700)
+        scene.advance(to: 1_500)
+        scene.post(["alertname": "Job", "run": "2"], until: 1_510)
+        scene.turn([.stop])
+        (scene.now.wall, scene.notifications) = (scene.wall(1_600), [])
+        #expect(Self.namesAfterSafeStart(&scene) == ["Job"])
+    }
+
     @Test(
         arguments: [(1, [1, 0, 0]), (2, [2, 0, 0]), (3, [2, 1, 0]), (5, [2, 2, 1]), (9, [2, 2, 2])]
             as [(Int, [Int])])
