@@ -120,7 +120,12 @@ struct DeliveryQueue: Sendable {
             (startedAt, retryAt) = (now.steady, nil)
             health.unansweredSince = health.unansweredSince ?? now.steady
             if items.remove(id) != nil { actions.append(.removed(id)) }
-        case .delivered: markHealthy(at: now.wall, now)
+        case .delivered:
+            // A first attempt goes past the queue. The peers now wait for this node, so if it still waited for
+            // them, nobody would send.
+            // Scene: `the node that has delivered last does not wait for its peers`
+            if isForRateLimited { peerSentAt = nil }
+            markHealthy(at: now.wall, now)
         case .failed(let fault, let begin, let next): backOff(fault, begin: begin, retryAt: next, now)
         case .cancelled: health.unansweredSince = nil
         case .logged(let entry, let wasSent): merge(entry, wasSent: wasSent, now)

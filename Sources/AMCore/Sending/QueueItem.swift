@@ -57,7 +57,7 @@ struct QueueItem: Sendable {
     }
 
     /// Returns the item's head start: it overtakes items that were added up to this much earlier. Because the
-    /// priority is a duration, no item waits forever.
+    /// priority is a duration, no item waits forever for a `pause`.
     /// - Parameters:
     ///   - old: The item that it replaces.
     ///   - keepsNews: Whether new firing alerts keep their head start after a failed attempt.

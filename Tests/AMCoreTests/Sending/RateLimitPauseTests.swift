@@ -62,6 +62,13 @@ struct RateLimitPauseTests {
         #expect(scene.attempts(until: 300).suffix(3) == ["112 +Page", "114 -A", "116 -B"])
     }
 
+    @Test func `a queue for a pause puts a rejected page behind one that has not been tried`() {
+        var scene = Self.rejected(["A"], .paced(20))
+        scene.respond = { _ in .delivered(keep: nil) }
+        scene.fire("B", at: 11)
+        #expect(scene.attempts(until: 100) == ["10 +A", "40 +B", "60 +A"])
+    }
+
     @Test func `a new alert moves its waiting group ahead of the others`() {
         var scene = Self.rejected(["A", "B", "C", "D"], Self.settings(60))
         scene.post(["alertname": "D", "host": "2"], until: 9_000)
@@ -210,5 +217,26 @@ struct RateLimitPauseTests {
         scene.run(to: 220)
         #expect(delivered.sorted() + scene.faults == Self.storm.map { "+" + $0 })
         #expect(scene.notifications.count < 4 * Self.storm.count)
+    }
+
+    /// The peer delivers a message at 45, so the first node leaves the queue to it. A first attempt at 53 makes
+    /// that node the last sender again, for which the peer waits.
+    @Test(arguments: [(true, 53), (false, 62)])
+    func `the node that has delivered last does not wait for its peers`(delivers: Bool, next: Int) {
+        var scene = ClusterScene(Self.settings(), count: 2)
+        scene.respond = { node, notification, second in
+            let isAccepted =
+                notification.names == "+A" ? second > 52 : node == 1 || notification.names == "+Own"
+            return isAccepted ? .delivered(keep: nil) : .tooFast
+        }
+        scene.run(to: 20)
+        scene.post(["alertname": "Peer"], until: 9_000, to: [0, 1])
+        scene.run(to: 30)
+        scene.post(["alertname": "A"], until: 9_000, to: [0])
+        scene.run(to: 43)
+        if delivers { scene.post(["alertname": "Own"], until: 9_000, to: [0]) }
+        scene.run(to: 100)
+        let accepted = scene.notifications.filter { $0.notification.names == "+A" && $0.at > 52 }
+        #expect(accepted.map { Int($0.at) } == [next])
     }
 }
