@@ -104,14 +104,17 @@ extension YAMLValue {
     /// Parses the first document of a string as YAML 1.1. If a key is repeated, the last value wins.
     /// Source: yaml.v2 Unmarshal into an `interface {}`.
     /// - Parameter mustBeWhole: Whether to return nil if the value lacks a part of the string: a comment, a
-    ///   repeated key, or text after the document.
+    ///   repeated key, or text after the document. A scalar that is not valid JSON, such as `007`, then stays text.
     /// - Returns: The value, `.null` if there is no document, or nil if the string is not valid YAML.
     package static func reading(_ text: String, mustBeWhole: Bool = false) -> YAMLValue? {
         // Time zones and label names do not matter here.
         let environment = DecodingEnvironment(dialect: .utf8, zones: ZoneDatabase { _ in nil })
         do throws(ConfigError) {
-            let document: YAMLDocument = try YAMLReader.read(Array(text.utf8), mustBeLast: mustBeWhole)
-            if mustBeWhole && document.omitsWords(of: text) { return nil }
+            var document: YAMLDocument = try YAMLReader.read(Array(text.utf8), mustBeLast: mustBeWhole)
+            if mustBeWhole {
+                if document.omitsWords(of: text) { return nil }
+                document.quoteScalarsExceptJSON()
+            }
             let decoding = Decoding(document, environment: environment)
             var value = YAMLValue.null
             guard let root = decoding.document.root else { return value }
@@ -165,6 +168,18 @@ extension YAMLDocument {
         let usedAnchors: Set<Int32> = Set(nodes.filter { $0.kind == .alias }.flatMap(\.children))
         return omitted("#") > 0 || omitted("&") > usedAnchors.count
             || nodes.contains { !$0.tag.isEmpty && !$0.tag.hasPrefix(YAMLScalar.longPrefix) }
+    }
+
+    /// YAML 1.1 would turn the phone number `+4912345` into 4912345, and the country `NO` into false.
+    fileprivate mutating func quoteScalarsExceptJSON() {
+        for (index, node) in nodes.enumerated() where node.kind == .scalar && node.isImplicit {
+            guard !node.value.isEmpty, !node.isMergeKey,
+                (try? JSONValue(parsing: Array(node.value.utf8))) == nil
+            else { continue }
+            nodes[index] = YAMLNode(
+                kind: .scalar, isImplicit: false, line: node.line, column: node.column, tag: "",
+                value: node.value, children: [])
+        }
     }
 }
 

@@ -57,6 +57,15 @@ import Testing
             try rendered(Self.setting(printing: row.output, hasSeveralLines: hasSeveralLines)) == row.json)
     }
 
+    @Test(arguments: ["+4912345", "007", "0x1F", "1_000", "NO", "on", "~", ".5", ".inf"])
+    func `a value in a list or map that YAML would change stays text`(value: String) throws {
+        let output: String = "\(value): \(value)\nlist: [\(value), -1.5, true, null]\nnone:"
+        let json: String = try rendered(Self.setting(printing: output, hasSeveralLines: true))
+        let parsed = try JSONValue(parsing: Array(json.utf8))
+        #expect(parsed[value] == .string(value) && parsed["none"] == JSONValue.null)
+        #expect(json.contains(#""list":["\#(value)",-1.5,true,null]"#))
+    }
+
     @Test func `a block map needs a setting with several lines`() throws {
         let output: String = "host: db1\nused: 97"
         #expect(try rendered(Self.setting(printing: output)) == #""host: db1\nused: 97""#)
@@ -86,7 +95,7 @@ import Testing
         (.uint(.max), "18446744073709551615"),
         (.float(0.5), "0.5"), (.bool(true), "true"), (.null, "null"), (.text(""), "null"),
         (.text(#"{"a": "12", b: 12}"#), #"{"a":"12","b":12}"#),
-        (.list([.text("[.inf]"), .float(-.infinity), .float(.nan)]), #"[["+Inf"],"-Inf","NaN"]"#),
+        (.list([.text("[.inf]"), .float(-.infinity), .float(.nan)]), #"[[".inf"],"-Inf","NaN"]"#),
         (.list([.text("a: b"), .text("[1, x"), .list([])]), #"["a: b","[1, x",[]]"#),
         (
             .map([
