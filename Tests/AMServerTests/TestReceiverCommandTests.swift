@@ -33,6 +33,16 @@ import Testing
     private static let contents: [String: String] = [
         "alertmanager.yml": configuration, "t.tmpl": "{{ define \"own\" }}own words{{ end }}",
         "bad.yml": "BAD\n",
+        "named.yml": """
+        route: {receiver: team}
+        receivers:
+        - name: team
+          webhook_configs:
+          - url: 'http://far/200'
+            payload: {api_key: HUSH-field, site: visible}
+            http_config: {http_headers: {X-Api-Key: {values: [HUSH-header]}}}
+          pagerduty_configs: [{routing_key: HUSH-key, url: 'http://far/?token=HUSH-parameter'}]
+        """,
         "unrouted.yml": """
         route: {receiver: nobody}
         receivers:
@@ -223,6 +233,11 @@ import Testing
             text.hasPrefix(head) && text.hasSuffix("}\n\n= 0") && !text.contains("HUSH") && sent.isEmpty
                 && failed.text.hasPrefix(failure) && failed.text.hasSuffix("= 1"),
             "\(text)\n\(failed.text)")
+    }
+
+    @Test func `a dry run hides each field, header and parameter with the name of a secret`() async {
+        let text = await Self.run(["--config.file=named.yml", "--receiver=team", "--dry-run"]).text
+        #expect(text.contains("visible") && !text.contains("HUSH") && text.hasSuffix("= 0"), "\(text)")
     }
 
     @Test func `the help lists all flags`() async {

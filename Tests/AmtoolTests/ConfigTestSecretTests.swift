@@ -56,4 +56,39 @@ import Testing
         #expect(outcome.out.contains(filler + "<se"))
         #expect(!outcome.out.contains("xdat"))
     }
+
+    /// The field `site` has the text of the alert, which equals a variable of another receiver.
+    @Test(arguments: [
+        ("contains: production", true), ("lacks: production", false), ("contains: absent", false),
+    ])
+    func `a variable or a named secret is hidden, and is still searched`(expectation: String, passes: Bool)
+        async
+    {
+        let configuration: String = """
+            route: {receiver: hook}
+            receivers:
+            - name: hook
+              webhook_configs:
+              - url: 'http://127.0.0.1/'
+                payload: {site: '{{ .CommonLabels.site }}', api_key: HUSH-key, team: '${TEAM}'}
+            - name: other
+              webhook_configs: [{url: 'http://127.0.0.1/', form: {site: '${SITE}'}}]
+            """
+        let suite: String = """
+            config: am.yml
+            tests:
+            - name: the page names the site
+              alerts: [{labels: {alertname: Down, site: production}}]
+              until: 1m
+              expect: [{at: 30s, receiver: hook, \(expectation)}]
+            """
+        let machine = FakeMachine(
+            files: ["am.yml": configuration, "t.yml": suite],
+            environment: ["SITE": "production", "TEAM": "HUSH-team"])
+        let outcome = await machine.run([
+            "config", "test", "--config.expand-env", "-o", "extended", "t.yml",
+        ])
+        #expect(outcome.code == (passes ? 0 : 1), "\(outcome)")
+        #expect(!outcome.out.contains("HUSH"))
+    }
 }

@@ -23,9 +23,9 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let statusWarnings: [String]
     /// The tracing settings, or nil if tracing is off.
     @Indirect package private(set) var tracing: TracingSettings?
-    /// The secrets in the file, for code that must hide them in its output.
+    /// The values of the secret settings.
     package let secrets: [Secret]
-    /// All that `printed` masks. Besides `secrets`, these are short variables, and the values of fields, headers
+    /// All that `printed` masks. Besides `secrets`, these are variables, and the values of fields, headers
     /// and URL parameters with the name of a secret. Some are too short to be searched for.
     package let maskedValues: LazyValue<[Secret]>
     /// The parsed file with its source locations, which `review` needs to report problems.

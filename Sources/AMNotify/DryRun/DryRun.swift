@@ -1,7 +1,7 @@
 internal import AMBytes
-package import AMConfig
+internal import AMConfig
 internal import AMMessages
-package import AMText
+internal import AMText
 internal import Synchronization
 
 /// Records what an integration would send, and sends nothing. Every request gets a canned response.
@@ -17,15 +17,11 @@ package final class DryRun: Sendable {
     }
 
     private let state: Mutex<State>
-    /// Hides the secrets that are known from the start.
-    private let redactor: SecretRedactor
+    private let known: DryRunSecrets
 
-    /// - Parameter secrets: What must not be shown. Secrets from files and secret templates are added.
-    package convenience init(hiding secrets: [Secret]) { self.init(behind: SecretRedactor(secrets)) }
-
-    /// - Parameter redactor: Hides the known secrets. Several dry runs can share it.
-    package init(behind redactor: SecretRedactor) {
-        self.redactor = redactor
+    /// - Parameter known: What must not be shown. Secrets from files and secret templates are added.
+    package init(hiding known: DryRunSecrets) {
+        self.known = known
         state = Mutex(State(secrets: []))
     }
 
@@ -89,7 +85,7 @@ package final class DryRun: Sendable {
     /// Everything that would have been sent, as text with the secrets hidden.
     package var script: [UInt8] {
         let (steps, secrets) = state.withLock { ($0.steps, $0.secrets) }
-        let redactor = redactor.hiding(secrets)
+        let redactor = known.all.hiding(secrets)
         var out: [UInt8] = []
         for (index, step) in steps.enumerated() {
             if index > 0 { out += Array("\n".utf8) }
@@ -104,18 +100,18 @@ package final class DryRun: Sendable {
     /// Everything that would have been sent, with each request and email split into fields.
     package var messages: [DryRunMessage] {
         let (steps, secrets) = state.withLock { ($0.steps, $0.secrets) }
-        let redactor = redactor.hiding(secrets)
+        let hidden: DryRunSecrets = known.adding(secrets)
         return steps.map { step in
             switch step {
-            case .request(let request): DryRunMessage(request, redactor)
-            case .mail(let mail): DryRunMessage(mail, redactor)
+            case .request(let request): DryRunMessage(request, hidden)
+            case .mail(let mail): DryRunMessage(mail, hidden)
             }
         }
     }
 
     /// Redacts the secrets of this dry run in a string.
     package func redacted(_ text: String) -> String {
-        redactor.hiding(state.withLock { $0.secrets }).hide(text)
+        known.all.hiding(state.withLock { $0.secrets }).hide(text)
     }
 }
 

@@ -15,31 +15,33 @@ package struct DryRunMessage: Sendable {
         /// Whether the field is message content. False for the URL, request headers, and a raw body that is
         /// also split into fields.
         package let isContent: Bool
+        /// Whether the whole value is that of a secret setting, such as a token or the topic of ntfy.
+        package fileprivate(set) var isSecret: Bool = false
 
         init(_ path: String, _ value: String, isContent: Bool = true) {
             self.path = path
             revealed = value
             self.isContent = isContent
         }
-
-        /// Whether the whole value is a secret, such as a token or the topic of ntfy.
-        package var isSecret: Bool { redacted == SecretRedactor.mask && revealed != redacted }
     }
 
     /// All fields, in the order in which they are written.
     package let fields: [Field]
 
-    private init(_ fields: [Field], _ redactor: SecretRedactor) {
+    private init(_ fields: [Field], _ secrets: DryRunSecrets) {
         self.fields = fields.map { field in
             var field: Field = field
-            field.redacted = redactor.hide(field.revealed)
+            field.redacted = secrets.all.hide(field.revealed)
+            field.isSecret =
+                field.redacted != field.revealed
+                && secrets.declared.hide(field.revealed) == SecretRedactor.mask
             return field
         }
     }
 
     /// The fields are `url`, `method`, `header.NAME`, the raw `body`, and the values in the body if it is
     /// JSON or a form. If there is no body, the URL's query parameters are added instead.
-    init(_ request: OutgoingRequest, _ redactor: SecretRedactor) {
+    init(_ request: OutgoingRequest, _ secrets: DryRunSecrets) {
         var fields = [
             Field("method", request.method, isContent: false), Field("url", request.url, isContent: false),
         ]
@@ -59,11 +61,11 @@ package struct DryRunMessage: Sendable {
         }
         let isRaw = parts.isEmpty && !text.isEmpty
         fields.append(Field("body", text, isContent: isRaw))
-        self.init(fields + parts, redactor)
+        self.init(fields + parts, secrets)
     }
 
     /// The fields are the headers by name, and the parts `text` and `html`.
-    init(_ mail: DryRunMailServer, _ redactor: SecretRedactor) {
+    init(_ mail: DryRunMailServer, _ secrets: DryRunSecrets) {
         var fields = [
             Field("smarthost", "\(mail.server.host):\(mail.server.port)", isContent: false)
         ]
@@ -75,7 +77,7 @@ package struct DryRunMessage: Sendable {
         for (name, type) in [("text", "text/plain"), ("html", "text/html")] {
             if let text = message.part(ofType: type) { fields.append(Field(name, text)) }
         }
-        self.init(fields, redactor)
+        self.init(fields, secrets)
     }
 
     private static func add(_ value: JSONValue, at path: String, to fields: inout [Field]) {

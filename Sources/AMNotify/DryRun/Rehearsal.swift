@@ -14,7 +14,7 @@ extension LoadedConfiguration {
     ///   problem.
     package func rehearse(_ notification: Notification, in context: IntegrationContext) async -> String? {
         for content in Self.madeUpContents {
-            let (dryRun, notes) = (DryRun(hiding: []), RehearsalNotes())
+            let (dryRun, notes) = (DryRun(hiding: DryRunSecrets([])), RehearsalNotes())
             let recording = dryRun.recordingContext(in: notes.observing(context, missingFilesHold: content))
             let ending = await deliver(notification, in: recording) { notes.add("route label \($0): \($1)") }
             let seen = notes.seen

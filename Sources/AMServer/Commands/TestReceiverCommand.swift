@@ -124,7 +124,7 @@ struct TestReceiverCommand {
             Run(
                 notification: alert.notification(
                     to: receiver, integration, on: route, number: UInt64(index), until: end),
-                dryRun: options.isDryRun ? DryRun(hiding: configuration.secrets) : nil)
+                dryRun: options.isDryRun ? DryRun(hiding: DryRunSecrets(of: configuration)) : nil)
         }
         var context = environment.context(external)
         context.ackBaseURL = ackBaseURL

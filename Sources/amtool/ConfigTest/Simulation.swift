@@ -9,8 +9,8 @@ import Synchronization
 struct Simulation {
     struct Setup: Sendable {
         var configuration: LoadedConfiguration
-        /// Hides the secrets in the recorded requests.
-        var redactor: SecretRedactor
+        /// What to hide in the recorded requests.
+        var secrets: DryRunSecrets
         var externalURL: String
         var resend: GoDuration
         var dialect: MatcherDialect
@@ -263,7 +263,7 @@ extension Simulation {
             let failure = DeliveryOutcome.Result.failed(text: "outage", retry: true, reason: .serverError)
             return DeliveryOutcome(id: notification.id, result: failure, seconds: 0)
         }
-        let dryRun = DryRun(behind: setup.redactor)
+        let dryRun = DryRun(hiding: setup.secrets)
         let notes = TemplateErrorCollector()
         var context = dryRun.recordingContext(in: context())
         context.reportTemplateFailure = { _, failure in notes.add(failure.description) }

@@ -126,7 +126,7 @@ struct SuiteRun: Sendable {
         }
         return Simulation.Setup(
             configuration: loaded,
-            redactor: SecretRedactor(configuration.secrets), externalURL: suite.externalURL,
+            secrets: DryRunSecrets(of: configuration), externalURL: suite.externalURL,
             resend: suite.resend, dialect: resources.environment.dialect,
             localZone: resources.environment.zones.local,
             readFile: { path in

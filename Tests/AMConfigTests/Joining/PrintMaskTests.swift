@@ -55,7 +55,7 @@ struct PrintMaskTests {
                 #expect(loaded.original.contains(line))
             }
             #expect(loaded.original.contains("site: <secret>") == isSecret)
-            #expect(loaded.secrets.contains(Secret("production")) == isSecret)
+            #expect(loaded.maskedValues.value.contains(Secret("production")) == isSecret)
         }
     }
 

@@ -62,7 +62,7 @@ import Testing
             notification.alerts[0].annotations = ["summary": "two takes over"]
         }
         change(&notification)
-        let dryRun = DryRun(hiding: configuration.secrets)
+        let dryRun = DryRun(hiding: DryRunSecrets(of: configuration))
         let ending = await DeliveryAttempt.make(
             notification, by: ready.integration, over: dryRun.recordingContext(in: context))
         var isDelivered = false

@@ -153,7 +153,7 @@ import Testing
             "email", "to: MARK-key@x.test, from: c@x.test, html: '', smarthost: 'far:25'")
         let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
         let ready = try configuration.receivers[0].build(IntegrationResources(files: files))[0]
-        let dryRun = DryRun(hiding: [Secret("MARK-key")])
+        let dryRun = DryRun(hiding: DryRunSecrets([Secret("MARK-key")]))
         _ = await DeliveryAttempt.make(
             OneAttempt.notification(ready.reference, isResolved: false), by: ready.integration,
             over: dryRun.recordingContext(in: NotificationFixture().context))
