@@ -43,7 +43,7 @@ struct PageCommandTests {
 
     @Test(arguments: [
         (429, #""too many pages""#, "not paged: too many pages"),
-        (404, "404 page not found", "is not AMServer"),
+        (404, "404 page not found", "status 404"),
         (404, #""db is not a schedule""#, "not paged: db is not a schedule"),
         (502, "", "retry with --request-id="),
     ])
@@ -59,7 +59,8 @@ struct PageCommandTests {
     ])
     func `a command of AMServer's own API recognises another server`(arguments: [String]) async {
         let outcome = await FakeMachine { _, _, _ in (404, "404 page not found") }.run(arguments)
-        #expect(outcome.code == 1 && outcome.errors.contains("is not AMServer"))
+        #expect(outcome.code == 1 && outcome.errors.contains("needs AMServer's API"))
+        #expect(outcome.errors.contains("status 404"))
     }
 
     @Test(arguments: [

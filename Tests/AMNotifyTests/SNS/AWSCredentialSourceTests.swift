@@ -250,6 +250,13 @@ import Testing
         #expect(signer.contains("uses credential_process, which is not supported; \(Self.instanceFailed)"))
     }
 
+    @Test func `a profile that may be in an unreadable file is reported with the read error`() async throws {
+        let variables: [String: String] = ["AWS_SHARED_CREDENTIALS_FILE": "/forbidden"]
+        let (signer, _) = try await Self.run(variables, signing: "profile: paging")
+        #expect(signer.hasSuffix("not found in /config or /forbidden; open /forbidden: permission denied"))
+        #expect(try await Self.run(variables).signer == "INSTANCE")
+    }
+
     @Test(
         arguments: [
             ("profile: paging", [:], "paging"), ("", ["AWS_PROFILE": "paging"], "paging"),

@@ -94,7 +94,8 @@ final class Attempts: Sendable {
                 return service(request)
             },
             readFile: { [self] path in
-                files[path].map { .success(Array($0.utf8)) }
+                if path == "/forbidden" { return .failure(TextFailure("open \(path): permission denied")) }
+                return files[path].map { .success(Array($0.utf8)) }
                     ?? .failure(TextFailure("open \(path): no such file or directory"))
             },
             externalURL: "http://am", userAgent: "Alertmanager/1", millisecondsLeft: { _ in 9_000 },

@@ -74,6 +74,10 @@ def test_a_secret_that_is_not_text_fails_only_its_own_deliveries(
     receiver.awaited("POST", "/pem")
     for path in files.values():
         eventually(f"the log names {path}", lambda path=path: f"read {path}: the file " in server.log_text())
+    # Only these two are read when the configuration is loaded.
+    for name, path in files.items():
+        lines = [line for line in server.log_text().splitlines() if f"read {path}: " in line]
+        assert ("and reload" in lines[0]) == (name in ("rocketchat", "incidentio"))
     assert receiver.matching("POST", "/wrong") == []
     assert "-2027" not in server.log_text()
 

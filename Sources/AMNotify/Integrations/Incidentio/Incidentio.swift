@@ -32,7 +32,7 @@ package struct Incidentio: Integration {
         var client = try HTTPClientOptions(section.http ?? .standard, resources.files)
         switch try Self.token(section, resources) {
         case .success(let token)?: client.authorization = .credentials(type: "Bearer", .inline(token))
-        case .failure(let failure)?: tokenProblem = failure.text
+        case .failure(let failure)?: tokenProblem = failure.text + ", and reload"
         case nil: break
         }
         self.client = client

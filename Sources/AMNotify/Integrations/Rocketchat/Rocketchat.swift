@@ -72,7 +72,7 @@ package struct Rocketchat: Integration {
         if let inline { return .success(inline.revealed) }
         do throws(FileAccess.Failure) {
             return SecretFileText.secret(in: try resources.files.read(file), of: file)
-                .mapError { DeliveryFailure($0.text, mayRetry: false) }
+                .mapError { DeliveryFailure($0.text + ", and reload", mayRetry: false) }
         } catch {
             throw ConfigError("could not read \(file): \(error.text)")
         }

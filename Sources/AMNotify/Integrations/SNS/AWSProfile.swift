@@ -30,7 +30,7 @@ struct AWSProfile: Sendable {
     private let values: [String: String]
     private let source: [String: String]
     /// An error message if no file has the profile that was asked for, or its `source_profile`. Otherwise nil.
-    let absence: String?
+    private(set) var absence: String?
 
     /// The maximum number of lines of one file.
     private static let maxLines = 10_000
@@ -44,14 +44,17 @@ struct AWSProfile: Sendable {
         if home?.isEmpty != false { home = await context.machine.userHome() }
         let variable: (String) -> String? = { [home] in $0 == "HOME" ? home : context.machine.variable($0) }
         var contents: [String: [UInt8]] = [:]
+        var readErrors: [String] = []
         for (path, _) in Self.files(variable) {
             switch await context.readFile(path) {
             case .success(let bytes): contents[path] = bytes
             case .failure(let failure):
                 if failure.isTimeout { throw DeliveryFailure(failure.text, mayRetry: true) }
+                if !FileAccess.Failure(failure.text).isMissing { readErrors.append(failure.text) }
             }
         }
         self.init(named: name, variable: variable) { contents[$0] }
+        absence = absence.map { ([$0] + readErrors).joined(separator: "; ") }
     }
 
     /// - Parameter read: Returns the contents of a file, or nil if it cannot be read.
