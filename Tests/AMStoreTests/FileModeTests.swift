@@ -47,4 +47,19 @@ import Testing
         try journal.commit([.alive(.epoch)])
         #expect(modes("amserver.db") == [0o664])
     }
+
+    /// Closing any descriptor of a file would release the locks that this process has on it.
+    @Test func `opening a database again keeps the locks of the first connection`() throws {
+        let path: String = directory.path + "/locked.db"
+        let first = try Database(path: path)
+        try first.run("BEGIN EXCLUSIVE")
+        let probe: CInt = open(path, O_RDWR | O_CLOEXEC)
+        defer { close(probe) }
+        let second = try Database(path: path)
+        var lock = flock()
+        lock.l_type = Int16(F_WRLCK)
+        // Unlike F_GETLK, F_OFD_GETLK reports the locks of this process too. Glibc's module lacks its name.
+        #expect(fcntl(probe, 36, &lock) == 0 && lock.l_type == Int16(F_WRLCK))
+        withExtendedLifetime((first, second)) {}
+    }
 }
