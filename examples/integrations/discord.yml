@@ -2,7 +2,6 @@
 #
 # Posts an embed to a webhook. Discord accepts 256 characters of `title`, 4,096 of `message` and 2,000 of
 # `content`. Long non-Latin messages can fail even within these limits, so requests are limited to 10,000 bytes.
-# Messages that Discord rejects with 429 are retried one at a time, two seconds apart.
 route:
   receiver: discord
 receivers:

@@ -58,23 +58,22 @@ def global_rows(tables: Tables) -> Iterator[Row]:
 
 
 def global_table(tables: Tables) -> str:
-    """Each setting of `global`, with the setting of an integration whose default it is."""
-    users = {
-        name: f"`{row.names[0]}` of `{kind}_configs`"
-        for kind, declared in tables.declarations.kinds.items()
+    """Each setting of `global`. Exits if the table of no integration names it as a default."""
+    used = {
+        name
+        for declared in tables.declarations.kinds.values()
         for row in tables.rows(declared)
         for name in re.findall(r"^`global\.(\w+)`", row.default)
     }
+    rows = with_variants_joined(list(global_rows(tables)))
+    for row in rows:
+        if row.names[0] not in used:
+            sys.exit(f"no setting has the default global.{row.names[0]}")
     cells = [
-        [
-            marked(row.names, row.is_own),
-            row.type.replace("](#", "](integrations.md#"),
-            row.default,
-            users.get(row.names[0]) or sys.exit(f"no setting has the default global.{row.names[0]}"),
-        ]
-        for row in with_variants_joined(list(global_rows(tables)))
+        [marked(row.names, row.is_own), row.type.replace("](#", "](integrations.md#"), row.default]
+        for row in rows
     ]
-    return table(["setting", "type", "default", "sets the default for"], cells)
+    return table(["setting", "type", "default"], cells)
 
 
 def cells(page: str, heading: str) -> list[list[str]]:

@@ -26,7 +26,7 @@ def reader_of(machine, amserver, amtool):
 
 def test_the_steps_of_routing_add_up_to_its_example():
     guide = (ROOT / "docs/guides/routing.md").read_text()
-    *steps, suite = re.findall(r"```yaml\n(.*?)```", guide, re.DOTALL)
+    steps = re.findall(r"```yaml\n(.*?)```", guide, re.DOTALL)
     # The digest is a recipe of its own, which test_short_recipes.py runs.
     steps.remove(block("routing", "Keep quiet outside office hours", "yaml", number=2))
 
@@ -39,7 +39,6 @@ def test_the_steps_of_routing_add_up_to_its_example():
 
     assert [step for step in steps if not is_excerpt(step, "alertmanager.yml")] == []
     assert set("".join(steps).splitlines()) == set(lines("alertmanager.yml"))
-    assert is_excerpt(suite, "alertmanager_test.yml")
 
 
 def test_routing_passes_its_checks(reader_of):
