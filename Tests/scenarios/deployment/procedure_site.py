@@ -1,5 +1,6 @@
 """A cluster at work, on which procedures.py plays the manual, and the count of what a procedure has cost."""
 
+import hashlib
 import itertools
 import json
 import threading
@@ -56,6 +57,8 @@ class Site:
         self.addresses = (f"127.0.{network}.{host}" for host in itertools.count(2))
         self.nodes: list[Node] = []
         self.peers: list[str] = []
+        # The flags of all nodes.
+        self.flags: list[str] = []
         self.starts: dict[str, str] = {}
         # The receiver and the alert of each page that must come once.
         self.owed: set[tuple[str, str]] = set()
@@ -85,8 +88,19 @@ class Site:
         self.machine.run("clang", "-shared", "-fPIC", "-o", "dns.so", source)
         self.machine.environment["LD_PRELOAD"] = "./dns.so"
 
+    def require_login(self) -> None:
+        """From now on, the nodes that start reject each request that lacks the token."""
+        token = "made-up-token-of-the-site"
+        access = {
+            "tokens": {"site": ["sha256:" + hashlib.sha256(token.encode()).hexdigest()]},
+            "grants": [{"to": ["token:site"], "can": ["send", "read", "silence"]}],
+        }
+        self.flags.append(f"--web.access-file={self.machine.write('access.yml', json.dumps(access))}")
+        self.http.headers["Authorization"] = f"Bearer {token}"
+        self.machine.environment["ALERTMANAGER_TOKEN"] = token
+
     def add(self, name: str, program: str, *flags: str) -> Node:
-        self.nodes.append(Node(name, program, free_port(), next(self.addresses), list(flags)))
+        self.nodes.append(Node(name, program, free_port(), next(self.addresses), [*self.flags, *flags]))
         return self.nodes[-1]
 
     def start(self, node: Node) -> None:
@@ -129,6 +143,7 @@ class Site:
         self.owed |= {("pager", name), ("backup", name)} if self.escalates else {("pager", name)}
 
     def send(self, http: requests.Session, interval: float) -> None:
+        http.headers.update(self.http.headers)
         while not self.is_over.wait(interval):
             alerts = [
                 {"labels": {"alertname": name}, "startsAt": start, "endsAt": stamp(time.time() + 240)}

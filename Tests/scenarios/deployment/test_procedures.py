@@ -9,7 +9,7 @@ from collections import Counter
 import pytest
 
 from scenarios.deployment.procedure_site import Programs, Site
-from scenarios.deployment.procedures import PROCEDURES
+from scenarios.deployment.procedures import PROCEDURES, replace_program
 from scenarios.support.paths import ROOT
 
 pytestmark = pytest.mark.part("procedures")
@@ -62,3 +62,18 @@ def test_a_procedure_costs_what_the_manual_says(title, size, machine, amserver, 
         f"cost: {', '.join(sorted(cost)) or 'nothing'}",
     )
     assert cost == documented_costs()[title, size], f"sent: {dict(sent)}"
+
+
+@pytest.mark.weekly
+@pytest.mark.timeout(600, func_only=True)
+@pytest.mark.parametrize("size", [3, 1])
+def test_an_upgrade_and_its_rollback_cost_nothing_with_a_login(size, machine, amserver, amtool, previous):
+    site = Site(machine, Programs(amserver, amtool, previous=previous), size, network=100 + size)
+    site.require_login()
+    site.begin(previous)
+    for program in (amserver, previous):
+        replace_program(site, program)
+        for node in site.nodes:
+            assert len(site.get(node, "/api/v2/status")["cluster"]["peers"]) == size
+            assert machine.client().get(node.url + "/api/v2/alerts").status_code == 401
+    assert site.cost() == set(), f"sent: {dict(site.messages('firing'))}"
