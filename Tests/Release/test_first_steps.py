@@ -1,7 +1,6 @@
 """The first commands with a downloaded archive, word for word. The scenarios have the later ones."""
 
 import re
-import shutil
 
 from support import ENVIRONMENT, ROOT, Case, artifact, run
 
@@ -9,16 +8,16 @@ from support import ENVIRONMENT, ROOT, Case, artifact, run
 class FirstSteps(Case):
     def test_getting_started_leads_from_the_archive_to_a_notification(self) -> None:
         page = (ROOT / "docs/guides/getting-started.md").read_text()
-        _build, unpack, server, receiver, alert, *_ = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
+        _build, server, receiver, alert, *_ = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
+        [export] = re.findall(r"`(export PATH=.*?)`", page)
         downloads = self.folder()
-        shutil.copy(artifact("*.tar.gz"), downloads)
-        run("bash", "-ec", f"cd {downloads}\n{unpack}", env=ENVIRONMENT)
+        run("tar", "-xf", str(artifact("*.tar.gz")), "-C", str(downloads))
         [folder] = (path for path in downloads.iterdir() if path.is_dir())
         named = re.findall(r"examples/[\w./-]+", page)
         self.assertEqual([name for name in named if not (folder / name).exists()], [])
 
         def terminal(command: str) -> list[str]:
-            return ["bash", "-ec", f"cd {folder}\n{unpack.splitlines()[-1]}\nexec {command}"]
+            return ["bash", "-ec", f"cd {folder}\n{export}\nexec {command}"]
 
         self.start(*terminal(server)).wait_for("Listening on")
         printed = self.start(*terminal(receiver))

@@ -27,8 +27,9 @@ def reader_of(machine, amserver, amtool):
 def test_the_steps_of_routing_add_up_to_its_example():
     guide = (ROOT / "docs/guides/routing.md").read_text()
     steps = re.findall(r"```yaml\n(.*?)```", guide, re.DOTALL)
-    # The digest is a recipe of its own, which test_short_recipes.py runs.
-    steps.remove(block("routing", "Keep quiet outside office hours", "yaml", number=2))
+    # The digest and the night are recipes of their own, which other tests run.
+    for number in (2, 3):
+        steps.remove(block("routing", "Keep quiet outside office hours", "yaml", number))
 
     def lines(name):
         return (ROOT / "examples/routing" / name).read_text().splitlines()[1:]
@@ -80,12 +81,9 @@ def test_the_blocks_pass_their_checks(reader_of):
 
 def test_the_night_recipe_closes_its_incident_by_day(reader_of):
     reader = reader_of("routing")
-    recipe = (ROOT / "docs/guides/routing.md").read_text().split("somebody else at night")[1].split("\n- ")[0]
-    day, night = re.findall(r"`(\w+: .*?)`", recipe)
-    reader.configure(f"""{block("routing", "Keep quiet outside office hours", "yaml")}
-route:
-  receiver: day
-  routes: [{{active_time_intervals: [office-hours], {day}}}, {{receiver: night, {night}}}]
+    intervals, recipe = (block("routing", "Keep quiet outside office hours", "yaml", n) for n in (0, 3))
+    reader.configure(f"""{intervals}
+{recipe}
 receivers: [{{name: day}}, {{name: night, pagerduty_configs: [{{routing_key: made-up}}]}}]
 """)
     suite = """
