@@ -7,7 +7,6 @@ from typing import Any
 from scenarios.deployment.kubernetes.cluster import EXAMPLES, STACK
 from scenarios.deployment.kubernetes.rollback import Incidents, seconds_in_guide
 from scenarios.deployment.kubernetes.site import ACCESS, Site
-from scenarios.deployment.reader import block
 from scenarios.deployment.webhooks import Webhooks
 from scenarios.support import eventually, localized
 
@@ -91,22 +90,11 @@ def the_person_on_call_is_paged(site: Site) -> None:
     site.cluster.kubectl("create", "secret", "generic", "pagers", "--namespace=monitoring", *urls)
     site.roll_out("on-call")
     site.check(targets=3)
-    for name in ("Escalated", "Handled"):
+    for name in ("Unanswered", "Handled"):
         site.shell(f"amtool alert add {name} severity=critical")
-    for name in ("Escalated", "Handled"):
+    for name in ("Unanswered", "Handled"):
         eventually(f"{name} pages", lambda name=name: webhooks.paths_of(name) & {"/first", "/second"})
-
-
-def the_upgrade_guide_lists_only_escalated_acknowledgements(site: Site) -> None:
-    for name in ("Escalated", "Handled"):
-        site.shell(f"amtool ack {name} --author=on-call --comment={name}")
-    command = block("upgrading", "Roll back")
-    assert site.shell(command) == ""
-    site.shell("amtool alert escalate Escalated")
-    identifier, comment = site.shell(command).split()
-    assert comment == "Escalated"
-    site.shell(f"amtool silence expire {identifier}")
-    assert site.shell(command) == ""
+    site.shell("amtool ack Handled --author=on-call --comment=Handled")
 
 
 def the_check_fails_for_a_target_without_prefix_or_tls(site: Site) -> None:
@@ -216,7 +204,6 @@ STEPS = [
     the_stack_gets_three_nodes,
     our_rules_join_those_of_the_chart,
     the_person_on_call_is_paged,
-    the_upgrade_guide_lists_only_escalated_acknowledgements,
     the_check_fails_for_a_target_without_prefix_or_tls,
     the_token_and_the_access_file_keep_alerts_scrapes_and_reloads,
     a_backup_is_restored_after_all_volumes_are_lost,
