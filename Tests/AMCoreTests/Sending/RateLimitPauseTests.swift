@@ -69,6 +69,17 @@ struct RateLimitPauseTests {
         #expect(scene.attempts(until: 100) == ["10 +A", "40 +B", "60 +A"])
     }
 
+    /// A peer sends at 15, while the attempt that this node began at 10 is in flight.
+    @Test func `a pause counts from a peer's message although this node delivers later`() {
+        var scene = EngineScene(.paced(20), firing: "A", "B")
+        scene.respond = { $0.names == "+A" ? nil : .delivered(keep: nil) }
+        scene.advance(to: 15)
+        scene.turn([.log(scene.entry(at: 15, firing: "C", group: #"{}:{alertname="C"}"#))])
+        let id: DeliveryID = scene.notifications[0].notification.id
+        scene.turn([.delivered(DeliveryOutcome(id: id, result: .delivered(keep: nil), seconds: 5))])
+        #expect(scene.attempts(until: 100) == ["10 +A", "35 +B"])
+    }
+
     @Test func `a new alert moves its waiting group ahead of the others`() {
         var scene = Self.rejected(["A", "B", "C", "D"], Self.settings(60))
         scene.post(["alertname": "D", "host": "2"], until: 9_000)
