@@ -77,7 +77,7 @@ let valueModules: [Target] = [
     module("AMSystem", ["AMText", "AMBytes"]),
     module("AMGossip", ["AMBytes", "CPure"]),
     module("AMModel", ["AMText", "AMBytes", "CVersion", "CXXHash"]),
-    module("AMCore", ["AMModel", "AMGossip", "AMText", "AMBytes", "CXXHash"]),
+    module("AMCore", ["AMModel", "AMGossip", "AMText", "AMBytes", "CPure", "CXXHash"]),
     module("AMConfig", ["AMModel", "AMTemplate", "AMText", "AMBytes", "CYAML"]),
     module("AMStore", ["AMCore", "AMSystem", "AMText", "AMBytes", "CFileStatus", "CSQLite"]),
     module("AMNotify", ["AMConfig", "AMModel", "AMTemplate", "AMText", "AMMessages", "AMBytes"]),

@@ -14,7 +14,7 @@ package enum AlertMerge {
         _ new: AlertTimes, over old: AlertTimes, now: Timestamp
     ) -> (times: AlertTimes, keepsNewDetails: Bool) {
         var (times, keepsNewDetails) = merge(new, over: old, now: now)
-        // A script may repeat its resolution, or post it to each node with the current time. So the mark
+        // A script may repeat its resolution, or post it to each node with the current time. So the flag
         // stays until a post extends the alert.
         if old.isTimeout || old.shortensTimeout, !times.isTimeout,
             times.endsAt <= max(old.endsAt, times.updatedAt + clockTolerance)

@@ -43,7 +43,7 @@ extension Alertmanager {
         counters.inhibitorFed += 1
         var posted = posted
         let known = tables.alerts.find(posted.fingerprint)
-        // Scene: `the alert of a missing heartbeat is not marked`
+        // Scene: `the alert of a missing heartbeat is from no rule evaluator`
         posted.times.isFromRuleEvaluator =
             !batch.isOwn
             && RuleEvaluator.isSender(

@@ -11,7 +11,7 @@ package struct AlertTimes: Sendable, Hashable {
     /// Whether the sender has replaced an `endsAt` that the server chose by an earlier one. That is a
     /// resolution, even if the sender's clock is ahead.
     @usableFromInline package var shortensTimeout = false
-    /// Whether a rule evaluator such as Prometheus has given `endsAt`. Only such a *marked* alert gets the
+    /// Whether a rule evaluator such as Prometheus has given `endsAt`. Only such an alert gets the
     /// resolve grace. Never set together with `isTimeout`.
     @usableFromInline package var isFromRuleEvaluator = false
     @usableFromInline package var endsAt: Timestamp

@@ -28,9 +28,6 @@ struct HistorySummary {
         var failed = 0
     }
 
-    /// Alerts that are meant to fire all the time.
-    private static let alwaysFiring = ["Watchdog", "DeadMansSwitch"]
-
     /// The newest comes first.
     private var deliveries: [JoinedNotification] = []
     private let matchers: [Matcher]
@@ -45,7 +42,7 @@ struct HistorySummary {
 
     /// The noisiest comes first.
     var alerts: [(key: String, value: AlertName)] {
-        byName.filter { !Self.alwaysFiring.contains($0.key) }.sorted { a, b in
+        byName.filter { !AlwaysFiring.describes($0.key) }.sorted { a, b in
             (b.value.pages, b.value.notifications, b.value.fired, a.key)
                 < (a.value.pages, a.value.notifications, a.value.fired, b.key)
         }
@@ -80,7 +77,7 @@ struct HistorySummary {
                 matchers.allSatisfy { $0.matches(alert.labels[$0.name] ?? "") }
             }
             let critical: [APIHistoryRecord.Alert] = alerts.filter {
-                $0.status == "firing" && $0.isCritical && !Self.alwaysFiring.contains($0.name)
+                $0.status == "firing" && $0.isCritical && !AlwaysFiring.describes($0.name)
             }
             deliveries.append(
                 JoinedNotification(

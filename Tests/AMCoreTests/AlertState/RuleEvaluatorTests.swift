@@ -4,7 +4,7 @@ import AMText
 import Testing
 
 extension String {
-    /// The `generatorURL` of Prometheus, which marks an alert at its first post.
+    /// The `generatorURL` of Prometheus, which earns an alert the resolve grace.
     static let prometheusURL = "http://prometheus.example.org/graph?g0.expr=up+%3D%3D+0&g0.tab=1"
 }
 
@@ -37,12 +37,12 @@ struct RuleEvaluatorTests {
         arguments: [
             ("Prometheus", [Post(0, until: 240, .prometheusURL)], true),
             ("vmalert", [Post(0, until: 240, "http://host/vmalert/alert?group_id=1&alert_id=2")], true),
-            ("Loki's first post", [Post(0, until: 240, "/explore?left=g0.exp")], false),
-            ("Loki's second post", [Post(0, until: 240), Post(60, until: 300)], true),
+            ("Loki", [Post(0, until: 240, "http://host/explore?left=%7B")], true),
+            ("Grafana", [Post(0, until: 240, "http://host/alerting/grafana/abc/view")], true),
+            ("another link", [Post(0, until: 240, "http://host/explorer/g0.exp")], false),
+            ("a job that posts twice", [Post(0, until: 240), Post(60, until: 300)], false),
             ("Grafana's contact point", [Post(0, until: nil), Post(60, until: nil, .prometheusURL)], false),
             ("a poller", [Post(0, until: 240), Post(60, from: 60, until: 300)], false),
-            ("a start five seconds old", [Post(0, until: 240), Post(5, until: 245)], false),
-            ("a start six seconds old", [Post(0, until: 240), Post(6, until: 246)], true),
             ("a job with its run's start", [Post(0, until: 240), Post(60, from: 1, until: 300)], false),
             ("a job with one old start", [Post(0, until: 240), Post(240, until: 480)], false),
             ("a job that retries its post", [Post(0, until: 240), Post(60, until: 240)], false),
@@ -56,20 +56,36 @@ struct RuleEvaluatorTests {
             ),
             ("an evaluator after a job", [Post(0, until: 240), Post(1, until: 240, .prometheusURL)], true),
         ] as [(String, [Post], Bool)])
-    func `only the alerts of a rule evaluator get the grace`(sender: String, posts: [Post], isMarked: Bool) {
-        #expect(Self.hasGrace(posts) == isMarked)
+    func `only the alerts of a rule evaluator get the grace`(sender: String, posts: [Post], hasGrace: Bool) {
+        #expect(Self.hasGrace(posts) == hasGrace)
     }
 
-    @Test(arguments: [290.0, 300]) func `a post that does not extend an alert leaves its mark`(end: Double) {
-        #expect(Self.hasGrace([Post(0, until: 240), Post(60, until: 300), Post(61, from: 61, until: end)]))
+    @Test(arguments: [290.0, 300]) func `a post that does not extend an alert leaves its grace`(end: Double) {
+        #expect(Self.hasGrace([Post(0, until: 300, .prometheusURL), Post(61, from: 61, until: end)]))
     }
 
-    @Test(arguments: ["Watchdog", "DeadMansSwitch", "DatasourceError", "DatasourceNoData", "WatchdogDown"])
-    func `an alert whose expiry is its normal end gets no grace`(name: String) {
-        for url in ["", String.prometheusURL] {
-            let posts = [Post(0, until: 240, url), Post(60, until: 300, url), Post(120, until: 360, url)]
-            #expect(Self.hasGrace(posts, name: name) == (name == "WatchdogDown"))
+    /// The alert expires at 240. The post comes before that, or during the grace.
+    @Test(arguments: [60.0, 400], [(0.05, false), (5, false), (6, true)])
+    func `an end from a fast clock earns no grace`(second: Double, lead: (seconds: Double, hasGrace: Bool)) {
+        let posts = [
+            Post(0, until: 240, .prometheusURL), Post(second, until: second + lead.seconds, .prometheusURL),
+        ]
+        #expect(Self.hasGrace(posts) == lead.hasGrace)
+    }
+
+    @Test func `an evaluator whose alerts last only seconds gets the grace`() {
+        #expect(Self.hasGrace([Post(0, until: 4, .prometheusURL), Post(1, until: 5, .prometheusURL)]))
+    }
+
+    @Test func `an alert whose expiry is its normal end gets no grace`() throws {
+        let vectors = try VectorFile.json("pages/always-firing.json")
+        let names = try ["always", "similar", "others"].map {
+            try #require(vectors[$0]?.array).compactMap(\.string)
         }
+        let all = names.joined() + ["DatasourceError", "DatasourceNoData"]
+        let posts = [Post(0, until: 240, .prometheusURL), Post(60, until: 300, .prometheusURL)]
+        #expect(all.filter { Self.hasGrace(posts, name: $0) } == names[2])
+        #expect(all.filter(AlwaysFiring.describes) == names[0])
     }
 
     /// Each run takes a minute. The second failure extends the first, and the third follows its expiry.
@@ -89,7 +105,7 @@ struct RuleEvaluatorTests {
         #expect([1_439, 1_440].map { scene.lifeOfFirst(at: $0) } == [.unconfirmed, .resolved])
     }
 
-    @Test func `the alert of a missing heartbeat is not marked`() {
+    @Test func `the alert of a missing heartbeat is from no rule evaluator`() {
         var settings = Settings.simple(interval: 500)
         settings.heartbeats = [Heartbeat(name: "job", timeout: .seconds(60))]
         var scene = EngineScene(settings)
@@ -98,10 +114,11 @@ struct RuleEvaluatorTests {
         #expect(scene.disk.alerts.values.map(\.times.isFromRuleEvaluator) == [false])
     }
 
-    /// A load balancer gives each post to another node. Every register has the merged, old start.
+    /// A load balancer gives each post to another node.
     @Test(arguments: [false, true])
     func `the node that gets a post decides for its peers`(isPoller: Bool) {
         var scene = ClusterScene(.simple(interval: 500), count: 3) { $1.cluster?.sharesAlerts = true }
+        scene.generatorURL = isPoller ? "" : .prometheusURL
         for (node, second) in [(0, 15.0), (1, 25), (2, 35)] {
             scene.run(to: second)
             scene.post(["alertname": "A"], from: isPoller ? second : 15, until: second + 20, to: [node])
@@ -115,8 +132,8 @@ struct RuleEvaluatorTests {
         }
     }
 
-    /// Version 0.15.0 sends no mark. The second peer's register differs in nothing else.
-    @Test func `the newest register says whether an alert is marked, and that is stored`() {
+    /// The second peer's register differs in nothing else.
+    @Test func `the newest register says whether an alert is from a rule evaluator, and that is stored`() {
         var node = NodeWithScriptedPeers()
         var marked = NodeWithScriptedPeers.Version("c", at: 9, 0...900)
         marked.times.isFromRuleEvaluator = true

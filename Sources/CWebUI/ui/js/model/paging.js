@@ -4,9 +4,13 @@
 import { MINUTE } from "../text/duration.js";
 import { QUIET_KINDS } from "./quiet-kinds.js";
 import { isEscalation } from "./records.js";
+import { ALWAYS_FIRING, isAlwaysFiring } from "./severity.js";
 
-/** Alerts that are meant to fire all the time, and the notices of shifts. */
-export const NO_NOISE = ["Watchdog", "DeadMansSwitch", "OnCallHandover", "OnCallReminder", "OnCallChange"];
+const NOTICES = ["OnCallHandover", "OnCallReminder", "OnCallChange"];
+/** A matcher that leaves out the alerts that are meant to fire all the time, and the notices of shifts. */
+export const ONLY_NOISE = `alertname!~"(?i:${ALWAYS_FIRING})|${NOTICES.join("|")}"`;
+/** @param {string} name */
+export const isNoise = (name) => !isAlwaysFiring(name) && !NOTICES.includes(name);
 /** What reaches a receiver within this time interrupts it once. */
 export const TOGETHER = 10 * MINUTE;
 

@@ -5,7 +5,7 @@ import { compareText } from "../text/words.js";
 import { countBy, indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { countIncidents } from "./incidents.js";
-import { joinChannels, NO_NOISE, pagesOf, pagingMessages } from "./paging.js";
+import { isNoise, joinChannels, pagesOf, pagingMessages } from "./paging.js";
 import { isEscalation, isMissedCall } from "./records.js";
 
 /** The hours at which the night begins and ends. */
@@ -43,7 +43,7 @@ export function buildReport(shown, period, scale, calendar, source) {
   const notifications = joinChannels(attempts.filter(({ outcome }) => outcome === "delivered"));
   const sent = notifications.map(([first]) => first);
   const isCritical = (/** @type {Labels} */ labels) =>
-    scale.of(labels).level === "critical" && !NO_NOISE.includes(labels.alertname);
+    scale.of(labels).level === "critical" && isNoise(labels.alertname);
   const messages = pagingMessages(notifications, isCritical, source.members);
   const pages = pagesOf(messages);
   const pagesTo = countBy(pages, ({ receiver }) => receiver);
@@ -102,7 +102,7 @@ function noisiest(records, sent, pages) {
   const notified = indexBy(sent, ({ alerts }) => unique(alerts.map(nameOf)));
   const paged = indexBy(pages, ({ names }) => [...names]);
   return unique([...notified.keys(), ...changes.keys()])
-    .filter((name) => !NO_NOISE.includes(name))
+    .filter(isNoise)
     .map((name) => {
       const [own, notifications] = [changes.get(name) ?? [], notified.get(name) ?? []];
       return {

@@ -19,8 +19,16 @@ const USUAL_WORDS = new Map(
   }).flatMap(([level, words]) => words.split(" ").map((word) => [word, level])),
 );
 
-/** Alerts that fire when all is well. */
-const ROUTINE_NAMES = ["Watchdog", "DeadMansSwitch", "InfoInhibitor"];
+const WORDS = "(?:watchdog|deadman|heartbeat)";
+/**
+ * A pattern, in any case, for the names of alerts that are meant to fire all the time. It spares a real alert such as
+ * `HeartbeatMissing`. The server has the same rule in `AlwaysFiring`.
+ */
+export const ALWAYS_FIRING = `${WORDS}|.*${WORDS}s?switch`;
+const alwaysFiring = new RegExp(`^(?:${ALWAYS_FIRING})$`, "i");
+
+/** @param {string} name */
+export const isAlwaysFiring = (name) => alwaysFiring.test(name);
 
 export class SeverityScale {
   /** @type {Severity[]} */
@@ -32,7 +40,7 @@ export class SeverityScale {
   /** @param {Settings} settings */
   constructor({ severityLabel, severities, severityColors, watchdog }) {
     this.label = severityLabel;
-    this.#routine = new Set([...ROUTINE_NAMES, watchdog]);
+    this.#routine = new Set(["InfoInhibitor", watchdog]);
     this.#listed = severities.map((name, rank) => ({
       name,
       rank,
@@ -67,7 +75,7 @@ export class SeverityScale {
 
   /** @param {Labels} labels */
   isRoutine({ alertname }) {
-    return this.#routine.has(alertname);
+    return this.#routine.has(alertname) || isAlwaysFiring(alertname);
   }
 
   /**

@@ -17,7 +17,7 @@ import { writeMatcher } from "../../filter/matcher.js";
 import { Alert } from "../../model/alert.js";
 import { memoize, unique } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
-import { NO_NOISE } from "../../model/paging.js";
+import { ONLY_NOISE } from "../../model/paging.js";
 import {
   filterableRecords,
   notificationCounts,
@@ -226,7 +226,7 @@ async function fetchHistory({ start, end, filter: chosen, layout }) {
   const isReport = layout === "report";
   const most = isReport ? MOST_REPORTED : MOST_RECORDS;
   // A watchdog's notifications would use up the records.
-  const filter = isReport ? [...chosen, `alertname!~"${NO_NOISE.join("|")}"`] : chosen;
+  const filter = isReport ? [...chosen, ONLY_NOISE] : chosen;
   const notifications = { kind: "notification", start, end, filter };
   let isDamaged = false;
   /** @param {QueryValues} query */
