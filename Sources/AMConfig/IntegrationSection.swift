@@ -20,6 +20,8 @@ package protocol IntegrationSection: Sendable, Hashable {
     static var globalFields: [Field<GlobalSettings>] { get }
     /// Whether the service opens an incident, which stays open until it gets a resolved notification.
     static var opensIncidents: Bool { get }
+    /// The default of `notify_resolved_when_muted`, if `send_resolved` is on.
+    static var resolvesWhenMuted: Bool { get }
     /// Whether this kind of integration exists only in AMServer.
     static var isOwn: Bool { get }
     /// Whether only AMServer accepts the key `timeout` for this kind of integration. Ignored if `section`
@@ -86,6 +88,8 @@ extension IntegrationSection {
     package static var nullError: String? { "missing \(kind) config" }
     package static var globalFields: [Field<GlobalSettings>] { [] }
     package static var opensIncidents: Bool { false }
+    /// A service adds a new failure to an incident that is still open, and pages nobody for it.
+    package static var resolvesWhenMuted: Bool { opensIncidents }
     package static var isOwn: Bool { false }
     package static var isTimeoutOwn: Bool { true }
     package static var rateLimitPause: GoDuration { .zero }

@@ -58,9 +58,21 @@ extension Alertmanager {
                 dropGroup(group)
             } else {
                 tables.groups[group].awaitsFirstPost = true
+                restoreExpiriesSeen(of: group)
                 amendLog(ofRestored: group)
                 if tables.lacksFirstNotification(group, at: now.wall) { schedule(group, in: .zero) }
             }
+        }
+    }
+
+    /// The journal does not store `Group.expiriesSeenAt`, but the last flush was one interval before the next.
+    private mutating func restoreExpiriesSeen(of index: GroupIndex) {
+        let group = tables.groups[index]
+        let flushedAt = min(
+            group.dueWall - tables.route(of: index).route.groupInterval, tables.gapTracker.latest.begin)
+        if group.alerts.contains(where: { tables.expiry(of: tables.alerts[$0].times, at: flushedAt) != nil })
+        {
+            tables.groups[index].expiriesSeenAt = flushedAt
         }
     }
 

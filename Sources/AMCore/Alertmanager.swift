@@ -55,9 +55,6 @@ package struct Alertmanager: Sendable {
     var standstill = StandstillWatch()
     var resolvedAlerts: ResolvedAlerts
     var logByAlert = LogByAlert()
-    /// The key hashes of the groups in which peers have reported alerts as resolved. The timer
-    /// `applyPeerResolutions` resolves these alerts on this node too, and empties the set.
-    var groupsResolvedByPeers = Set<UInt64>()
     /// The notifications that this node sent most recently, if it is in a cluster.
     var recentNotifications = RecentNotifications()
     /// Notification attempts that became due while the node was catching up with the cluster, oldest first.
@@ -301,7 +298,7 @@ package struct Alertmanager: Sendable {
         case .reviewGroup(let index): onCall.awaitsReview(group: index)
         case .reviewSilence(let number): onCall.awaitsReview(silence: number)
         case .queue(let index): queues.awaitsTimer(index)
-        case .writeRefreshes, .alive, .applyPeerResolutions, .collectAlerts, .maintain:
+        case .writeRefreshes, .alive, .collectAlerts, .maintain:
             true
         }
     }
@@ -343,8 +340,6 @@ package struct Alertmanager: Sendable {
         case .writeRefreshes: writeRefreshes()
         case .alive: stayAlive()
         case .regroup: regroup()
-        case .applyPeerResolutions:
-            resolveAlertsReportedByPeers(inGroups: exchange(&groupsResolvedByPeers, with: []))
         case .collectAlerts: collectAlerts()
         case .maintain: maintain()
         }

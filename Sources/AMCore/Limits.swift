@@ -155,6 +155,11 @@ package struct Limits: Sendable {
     /// several messages. Its steps are delayed by this time, so that all messages can arrive. The node that
     /// notifies then makes one phone call instead of several.
     package var advanceDelay: GoDuration = .seconds(2)
+    /// The minimum time from the response to a withheld resolution that closes an incident, to the page that follows.
+    package var pauseAfterClosing: GoDuration = .seconds(2)
+    /// A withheld resolution is sent this long before a new alert's `group_wait` ends, so that a slow service does
+    /// not delay the page. An earlier one would take more alerts for news that an inhibition is about to mute.
+    package var withheldLead: GoDuration = .seconds(10)
     /// The minimum time between two acknowledgement notices to one integration about one group.
     package var noticePause: GoDuration = .seconds(10)
     /// `notify_silenced` reports a silence only within this time after the silence began.

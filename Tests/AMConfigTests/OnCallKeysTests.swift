@@ -81,17 +81,17 @@ struct OnCallKeysTests {
         ("pagerduty_configs", "routing_key: k", true), ("opsgenie_configs", "api_key: k", true),
         ("victorops_configs", "api_key: k, routing_key: r", true),
         ("incidentio_configs", "url: 'http://x/', alert_source_token: t", true),
-        ("jira_configs", "api_url: 'http://x/', project: P, issue_type: Bug", true),
+        ("jira_configs", "api_url: 'http://x/', project: P, issue_type: Bug", false),
         ("webhook_configs", "url: 'http://x/'", false), ("slack_configs", "api_url: 'http://x/'", false),
     ])
-    func `only a service with incidents gets muted resolutions by default`(
-        kind: String, keys: String, opensIncidents: Bool
+    func `only a pager gets muted resolutions by default`(
+        kind: String, keys: String, isPager: Bool
     ) throws {
         func isOn(_ more: String) throws -> Bool? {
             let loaded = try Loading.load(Self.file(receiver: "\(kind): [{\(keys), \(more)}]"))
             return loaded.settings.receivers.first?.integrations.first?.notifyResolvedWhenMuted
         }
-        #expect(try isOn("send_resolved: true") == opensIncidents)
+        #expect(try isOn("send_resolved: true") == isPager)
         #expect(try isOn("send_resolved: false") == false)
         #expect(try isOn("send_resolved: true, notify_resolved_when_muted: false") == false)
         #expect(try isOn("send_resolved: true, notify_resolved_when_muted: true") == true)

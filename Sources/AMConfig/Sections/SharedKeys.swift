@@ -120,8 +120,9 @@ extension SharedKeys: ReceiverEntry {
             kind: Base.kind, index: index, sendResolved: sendResolved, notifyMissed: notifyMissed)
         reference.notifyAcknowledged = notifyAcknowledged
         reference.notifySilenced = notifySilenced
-        // A service adds a new failure to an incident that is still open, and pages nobody for it.
-        reference.notifyResolvedWhenMuted = notifyResolvedWhenMuted ?? (Self.opensIncidents && sendResolved)
+        reference.notifyResolvedWhenMuted =
+            notifyResolvedWhenMuted ?? (Base.resolvesWhenMuted && sendResolved)
+        reference.opensIncidents = Self.opensIncidents
         reference.notifyHandover = notifyHandover
         reference.medium = medium
         reference.after = after

@@ -55,7 +55,10 @@ extension Alertmanager {
         // later `startsAt`, which acknowledgements and escalation steps would treat as a new incident.
         // Scene: `a restart of sender and server together sends nothing`
         guard old.beganAt < merged.startsAt else { return }
-        // But if a peer notified the group during the gap, after the stored alert had expired, that peer has
+        // But if the receiver has been told of its resolution, this is a new incident, which must page.
+        // Scene: `an alert that returns after its resolution was sent loses its acknowledgement`
+        if tables.hasResolvedExpiry(of: slot, at: now.wall) { return }
+        // And if a peer notified the group during the gap, after the stored alert had expired, that peer has
         // the sender's `startsAt`. Then keep it here too, or the nodes would disagree about which
         // acknowledgements cover the alert.
         // Scene: `an alert has the start of its sender if a peer has notified since it expired`
@@ -67,9 +70,9 @@ extension Alertmanager {
         (merged.startsAt, merged.startOffset) = (old.beganAt, old.startOffset)
     }
 
-    /// Resolves the alerts that a peer has reported as resolved while this node was away, or during their
-    /// resolve grace, unless they have been posted since. The peer's log entry no longer lists them as
-    /// firing, so this node would page for them as if they were new.
+    /// Resolves the alerts that a peer has reported as resolved while this node was away, unless they
+    /// have been posted since. The peer's log entry no longer lists them as firing, so this node would page for
+    /// them as if they were new.
     /// Scene: `a node that stood still during group_wait learns that a peer has resolved the alert`
     /// - Parameter keys: Hashes of the group keys of new log entries.
     mutating func resolveAlertsReportedByPeers(inGroups keys: Set<UInt64>) {
@@ -86,16 +89,11 @@ extension Alertmanager {
             for slot in tables.groups[group].alerts where !tables.isResolved(slot, at: now.wall) {
                 let times = tables.alerts[slot].times
                 guard let reported = resolvedByPeerAt[tables.hash(of: slot)] else { continue }
-                guard let gap = tables.gapTracker.gap(after: times) else {
-                    // There was no gap. If the alert is in its resolve grace here, end the grace: the peer
-                    // has a shorter one, or has received the resolution from the sender while this node has
-                    // not.
-                    // Scene: `the resolved notification of a peer ends the grace, and the next post pages`
-                    if tables.life(of: slot, at: now.wall) == .unconfirmed, times.updatedAt < reported {
-                        endGrace(of: slot)
-                    }
-                    continue
-                }
+                // An expired alert keeps its grace, because the peer may have ended that only in this group.
+                // Scene: `a peer's resolution in one group leaves the grace in the others`
+                guard let gap = tables.gapTracker.gap(after: times),
+                    tables.expiry(of: times, at: now.wall) == nil
+                else { continue }
                 // If a peer has shared an update from during the gap, trust that update until it expires. It
                 // comes from the sender, so it overrides any log entry.
                 // Scene: `a shared post from during the gap counts more than a resolved notification`
@@ -107,16 +105,6 @@ extension Alertmanager {
                 if lastContact < reported { resolve(slot, backdatedTo: lastContact) }
             }
         }
-    }
-
-    /// Call when a peer has reported resolved alerts in a group. Schedules `resolveAlertsReportedByPeers`,
-    /// which visits all groups, and so runs only once for all entries that arrive within
-    /// `Limits.reviewDelay`.
-    mutating func applyPeerResolutionsSoon(inGroup key: UInt64) {
-        if groupsResolvedByPeers.isEmpty {
-            timers.add(.applyPeerResolutions, at: now.steady + options.limits.reviewDelay)
-        }
-        groupsResolvedByPeers.insert(key)
     }
 
     /// Resolves an unconfirmed alert before its resolve grace is over.
@@ -171,6 +159,22 @@ extension Alertmanager {
         }
         for key in tables.notificationLog.collect(now: gapTracker.resumedAt, except: [], keeping: isKept) {
             out.changes.append(.dropLogEntry(key: key))
+        }
+    }
+}
+
+extension Tables {
+    /// Whether the receiver of one of an expired alert's routes no longer waits for its resolution.
+    fileprivate func hasResolvedExpiry(of slot: AlertSlot, at now: Timestamp) -> Bool {
+        guard let expiredAt = expiry(of: alerts[slot].times, at: now) else { return false }
+        return alerts[slot].groups.contains { group in
+            let own = ownRecipient(of: route(of: group), at: now)
+            return own.integrations.contains {
+                guard $0.sendResolved, let entry = notificationLog[LogKey(key(of: group), own, $0)] else {
+                    return false
+                }
+                return entry.timestamp > expiredAt && !entry.openAlerts.contains(hash(of: slot))
+            }
         }
     }
 }

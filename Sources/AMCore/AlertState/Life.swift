@@ -52,6 +52,24 @@ extension GapTracker {
     }
 }
 
+extension Tables {
+    /// Since when an alert with a resolve grace is *expired*, or nil if it is not: Alertmanager no longer has it as
+    /// firing. That lasts beyond the grace.
+    func expiry(of times: AlertTimes, at now: Timestamp) -> Timestamp? {
+        guard gapTracker.hasResolveGrace(times), endRule.isResolved(times, at: now) else { return nil }
+        var expiry = times.endsAt
+        // A restarted Alertmanager has forgotten the alert at once. Here its sender gets the time to repeat it.
+        // Scene: `an alert that expired during a restart of the server holds no incident open`
+        if let gap = gapTracker.gaps.lastIndex(where: { $0.begin < times.endsAt }),
+            times.updatedAt < gapTracker.gaps[gap].end, !gapTracker.gaps[gap].begin.isZero
+        {
+            let wait = min(gapTracker.resendWindow, times.endsAt - times.updatedAt)
+            expiry = max(expiry, gapTracker.deadline(of: wait, afterGap: gap))
+        }
+        return expiry <= now ? expiry : nil
+    }
+}
+
 extension InhibitionTable {
     /// Returns the alert that inhibits the alert in `slot` (the target), and the index of the inhibition
     /// rule. After a gap, an unconfirmed source still inhibits a target that has not been posted since.

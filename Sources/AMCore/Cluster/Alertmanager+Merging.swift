@@ -161,8 +161,6 @@ extension Alertmanager {
                 merged += 1
                 if !entry.resolved.isEmpty, entry.timestamp < missedUntil {
                     groupsWithResolved.insert(TextHash.of(entry.key.groupKey))
-                } else if !entry.resolved.isEmpty, options.resolveGrace > .zero {
-                    applyPeerResolutionsSoon(inGroup: TextHash.of(entry.key.groupKey))
                 }
             } else {
                 amendLog(from: entry)

@@ -20,6 +20,9 @@ struct AlertFacts: Sendable {
     var mute = Mute.none
     /// Whether it was resolved before a gap, and its sender has not yet had time to post it as firing again.
     var isStoredResolution = false
+    var beganAt = Timestamp.zero
+    /// See `Tables.expiry`.
+    var expiredAt: Timestamp?
 
     // The rest is set only for groups with on-call or an acknowledgement.
 
@@ -58,4 +61,12 @@ struct DeliveryRules: Sendable {
     /// Whether a peer, or the Alertmanager that this node replaces, wrote the log entry while this node was away.
     var isEntryForeign = false
     var hasPeers = false
+    /// Whether a time interval mutes the route at this flush, and at the next one.
+    var isRouteMuted = false
+    var isRouteMutedSoon = false
+    /// See `Group.expiriesSeenAt` and `Flush.awaitsGroupWait`.
+    var expiriesSeenAt = Timestamp.zero
+    var awaitsGroupWait = false
+    /// Whether a withheld resolution may go before a new alert. If it has failed, both share one message.
+    var sendsWithheldFirst = true
 }

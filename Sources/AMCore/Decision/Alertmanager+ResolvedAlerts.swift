@@ -6,7 +6,14 @@ internal import AMText
 /// (`IncidentEnd.applies`): it stops listing the alert as firing, so that the alert's next incident pages.
 extension Alertmanager {
     mutating func amendLog(after event: IncidentEvent) {
-        if case .flushEnded(let flush) = event { resolvedAlerts.updateMutes(after: flush, tables) }
+        if case .flushEnded(let flush) = event {
+            resolvedAlerts.updateMutes(after: flush, tables)
+            for entry in flush.withholdExpiries(tables) { write(entry, isShared: false) }
+            if !flush.isPartial, !flush.awaitsCluster {
+                tables.groups[flush.group].expiriesSeenAt =
+                    flush.hasExpiredAlert ? flush.startedAt.wall : .zero
+            }
+        }
         for entry in event.amendedEntries(tables, at: now) { write(entry, isShared: false) }
     }
 
@@ -41,6 +48,7 @@ extension Alertmanager {
     /// an integration has yet to report it, which is when:
     /// - the flush has failed, or has postponed the resolution until senders have repeated their alerts;
     /// - the notification waits in a queue, or its delivery continues in another flush;
+    /// - its resolution is still withheld;
     /// - the flush is partial, and another one is running, which may be paging for the alert;
     /// - on-call keeps the alert for `notify_resolved_when_muted`, or for a receiver that gets a single
     ///   message when all its alerts are resolved.
@@ -55,6 +63,7 @@ extension Alertmanager {
             flush.keepAlertsOfUnfinishedDeliveries(of: &reported, tables)
         }
         amendLog(after: .flushEnded(flush))
+        if !reported.isEmpty { reported.subtract(flush.withheldSlots(tables)) }
         let abandoned = resolvedAlerts.abandoned(among: resolved.subtracting(reported), tables, at: now.wall)
         if !abandoned.isEmpty, let failure = flush.failure {
             let fields = [

@@ -7,6 +7,7 @@ internal import AMText
 /// | --- | --- |
 /// | gap | A stop or a pause of this node. Senders then get a *resend window* of 135 seconds to repeat their alerts. |
 /// | unconfirmed | The alert has expired in or after a gap, or in its resolve grace, and its sender may yet post it. |
+/// | expired | It has a resolve grace, and Alertmanager would not have it as firing. `Withholding` decides how the tables below see it. |
 /// | owed | It is unconfirmed, and nobody has been notified of it. |
 /// | expired unheard | It was unconfirmed, and no post came. Or it ended in a gap, and this node heard that from a peer. |
 /// | still open | The receiver was paged and has got no resolution, but the alert pages again if it fires. |
@@ -30,7 +31,8 @@ internal import AMText
 /// | resolved before a gap, with a later entry | anything else | omitted³ | omitted³ | omitted |
 ///
 /// - ⁰ Also if it resolved before a gap, and nobody has notified the receiver since.
-/// - ¹ Resolved with `notify_resolved_when_muted`. That causes a message only when no alert stays open.
+/// - ¹ Resolved with `notify_resolved_when_muted`. That causes a message only when no alert stays open. For an
+///   integration that opens incidents, it is in no other message, and closes the incident if no alert holds it.
 /// - ² Omitted if it resolved while it was acknowledged.
 /// - ³ Resolved if `notify_missed` owes a notification.
 ///
@@ -64,8 +66,8 @@ enum Decision: Sendable {
     /// time to report it, so it is left to the next flush.
     case leaveToNextFlush
     /// Nothing is sent yet. The message would resolve the whole group just after startup, while a sender may
-    /// be about to post a firing alert.
-    case awaitSenders
+    /// be about to post a firing alert. Or it has a new alert whose `group_wait` is not over.
+    case postpone
     case send(Message)
 
     struct Message: Sendable {
@@ -77,6 +79,11 @@ enum Decision: Sendable {
         /// Whether the message has an alert that pages, so that the delays of escalation steps may count from
         /// this message.
         var hasPagingAlert = false
+        var hasNewAlert = false
+        /// The indices of the alerts that it reports as resolved, although they are in their grace or fire again.
+        var endedEarly: [Int] = []
+        /// Whether it has only a withheld resolution, and another message must follow.
+        var precedesNews = false
     }
 
     /// The state of a delivery before it waited for the nodes with a lower position, or for a retry.
@@ -91,7 +98,7 @@ enum Decision: Sendable {
         _ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules,
         beforeWait: BeforeWait? = nil
     ) -> Decision {
-        guard var message = PartTally(knowledge, alerts, rules).message else { return .nothing }
+        guard var message = Withholding.message(knowledge, alerts, rules) else { return .nothing }
         if let beforeWait {
             // Send only if there was a reason to notify before the wait too, so that the nodes with a lower
             // position have had their turn. A resolution is no such reason if it had already been reported
@@ -106,12 +113,15 @@ enum Decision: Sendable {
             let before = zip(beforeWait.alerts, alerts).map { then, now in
                 now.standing.isResolved && knowledge[now.hash] == .resolved ? now : then
             }
-            guard PartTally(earlier, before, rules).message != nil else {
+            guard Withholding.message(earlier, before, rules) != nil else {
                 return .leaveToNextFlush
             }
         }
-        if message.reason == .allAlertsResolved, mayStillFire(knowledge, alerts, rules) {
-            return .awaitSenders
+        if rules.awaitsGroupWait, message.hasNewAlert { return .postpone }
+        // Scene: `a withheld resolution goes first just after a restart too`
+        if message.reason == .allAlertsResolved, !message.precedesNews, mayStillFire(knowledge, alerts, rules)
+        {
+            return .postpone
         }
         message.entry.keepsAllOpen = rules.hasPeers && rules.awaitsSenders
         // Pass on what this node waits for. Otherwise any node would resolve the group after this message.

@@ -5,13 +5,13 @@ extension Flush {
     /// Decides what a delivery sends.
     /// - Parameter entry: The log entry of its integration.
     func decide(_ i: Int, after entry: LogEntry?, hasPeers: Bool, _ tables: Tables) -> Decision {
-        let (alerts, delivery) = (alerts(of: i), deliveries[i])
+        let (alerts, delivery) = (states(of: i), deliveries[i])
         let wasPartlyNotified =
             !tables.groups[group].partlyNotified.isEmpty
             && tables.groups[group].partlyNotified[logKey(of: i)] == entry?.timestamp ?? .zero
         // Try the shortcut. A group with any on-call setting, of its route or of an integration, has
         // `plan.marks`, and needs the full decision.
-        if let entry, plan.marks == nil, !wasPartlyNotified,
+        if let entry, plan.marks == nil, !wasPartlyNotified, !findsWithheld,
             remaining.allSatisfy({ alerts[$0].life == .firing }),
             Decision.isUnchanged(
                 remaining.lazy.map { alerts[$0].hash }, since: entry, repeatInterval: repeatInterval,
@@ -47,7 +47,8 @@ extension Flush {
             AlertFacts(
                 hash: $0.hash, standing: $0.isOwed ? .owed : gapTracker.standing(of: $0.times, life: $0.life),
                 mute: .muted,
-                isStoredResolution: gapTracker.mayHaveFiredAgain(of: $0.times, at: startedAt.wall))
+                isStoredResolution: gapTracker.mayHaveFiredAgain(of: $0.times, at: startedAt.wall),
+                beganAt: $0.times.beganAt, expiredAt: $0.expiredAt)
         }
         for i in remaining { facts[i].mute = .none }
         guard let marks = plan.marks else { return facts }
@@ -65,8 +66,22 @@ extension Flush {
             mayLackUnconfirmedAlerts: tables.gapTracker.mayLackUnconfirmedAlerts(at: startedAt.wall),
             isEntryForeign: entry.map { tables.gapTracker.wasAway(at: $0.timestamp) } ?? false,
             hasPeers: hasPeers)
-        guard plan.marks != nil else { return rules }
         let route = tables.route(of: group)
+        if !muteTimeIntervals.isEmpty || !activeTimeIntervals.isEmpty {
+            let next = startedAt.wall + route.route.groupInterval
+            rules.isRouteMuted = !tables.settings.intervals(muting: route.route, at: startedAt.wall).isEmpty
+            rules.isRouteMutedSoon = !tables.settings.intervals(muting: route.route, at: next).isEmpty
+        }
+        (rules.expiriesSeenAt, rules.awaitsGroupWait) = (tables.groups[group].expiriesSeenAt, awaitsGroupWait)
+        // If a service has failed for a whole flush, it may reject only resolutions. So try the page once.
+        // Scene: `a resolution that keeps failing holds a page back for one flush`
+        let hasFailed =
+            tables.groups[group].hasFailed && delivery.attempts == 0
+            && tables.groups[group].lastNotifications.contains {
+                $0.integration == delivery.id && $0.failure != nil
+            }
+        rules.sendsWithheldFirst = !delivery.followsWithheld && !hasFailed
+        guard plan.marks != nil else { return rules }
         rules.sharesLogEntry = route.sharedReceivers.contains(ByteKey(delivery.receiver.name))
         rules.schedule =
             switch delivery.role {

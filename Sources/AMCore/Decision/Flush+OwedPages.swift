@@ -1,13 +1,19 @@
 internal import AMText
 
-/// The one case in which an unconfirmed alert pages: the node accepted it, and it expired before anybody was
+/// The one case in which an unconfirmed alert pages: the node accepted it, and a gap began before anybody was
 /// notified. Its page is then *owed*. Otherwise the failure of a job that posts only once would go unnoticed.
 extension Flush {
     /// The stage that sets `isOwed` on such alerts. It reads only the group's newest log entry, because the
     /// older entry of a failing integration would make an alert look as if nobody had been notified.
     /// Scene: `an alert of which nobody was told is notified after a stop of up to an hour`
     mutating func markOwedPages(_ logged: inout LogByAlert, _ tables: Tables) -> StageResult {
-        let unconfirmed = remaining.filter { snapshot[$0].life == .unconfirmed }
+        let unconfirmed = remaining.filter {
+            // The resolve grace alone owes nothing, because Alertmanager would not page either.
+            // Scene: `an alert that expired before its first flush pages when it returns`
+            snapshot[$0].life == .unconfirmed
+                && startedAt.wall < tables.gapTracker.confirmationDeadline(
+                    of: snapshot[$0].times, withGrace: false) ?? .zero
+        }
         guard !unconfirmed.isEmpty else { return .pass }
         let last = tables.logEntries(of: groupKey, tables.route(of: group)).max {
             $0.timestamp < $1.timestamp
@@ -45,6 +51,7 @@ extension Flush {
             snapshot[i].isOwed =
                 !wasMuted(alert, before: lastContact, tables)
                 && !wasNotifiedOnOtherRoute(alert, before: lastContact, &logged, tables)
+            if snapshot[i].isOwed { snapshot[i].expiredAt = nil }
         }
         return .pass
     }
@@ -56,11 +63,7 @@ extension Flush {
         // that alert was backdated to end exactly then.
         // Scene: `an inhibited alert is owed no page when a peer has resolved its source`
         let instant = GoDuration(nanoseconds: 1)
-        if isMuted(alert, at: max(lastContact - instant, alert.times.updatedAt), tables) { return true }
-        // If there was no gap, the node was running when the alert expired, so check that moment too.
-        // Scene: `an alert that was muted when it expired is owed no page`
-        return lastContact == alert.times.updatedAt && tables.gapTracker.hasResolveGrace(alert.times)
-            && isMuted(alert, at: alert.times.endsAt - instant, tables)
+        return isMuted(alert, at: max(lastContact - instant, alert.times.updatedAt), tables)
     }
 
     private func isMuted(_ alert: FlushAlert, at moment: Timestamp, _ tables: Tables) -> Bool {

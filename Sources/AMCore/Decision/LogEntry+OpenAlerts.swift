@@ -19,7 +19,11 @@ extension LogEntry {
         set { self[hashes: Self.unseenKey] = newValue }
     }
 
-    private subscript(hashes key: String) -> [UInt64] {
+    /// Whether the receiver has the group as firing. Alertmanager has no `stillOpen`, and keeps such alerts in the
+    /// entry as firing, unless the notification has resolved the group.
+    var isIncidentOpen: Bool { !firing.isEmpty || !stillOpen.isEmpty && reason != .allAlertsResolved }
+
+    subscript(hashes key: String) -> [UInt64] {
         get { self[bound: key]?.split(separator: " ").compactMap { UInt64($0, radix: 16) } ?? [] }
         set {
             let hashes = newValue.map { String($0, radix: 16) }

@@ -15,7 +15,10 @@ struct PartTally {
     private var (hasPaging, hasNewPaging, hasListed) = (false, false, false)
     /// `hasResolved`: some alert is listed as resolved. `hasNewResolved`: the receiver did not know that yet.
     /// `resolvesOpen`: such an alert is open. Muted alerts do not count.
-    private var (hasResolved, hasNewResolved, resolvesOpen) = (false, false, false)
+    private var (hasResolved, resolvesOpen) = (false, false)
+    private(set) var hasNewResolved = false
+    /// For an integration that opens incidents: the indices of the alerts that have ended while they were muted.
+    private var mutedEnds: [Int] = []
     /// Whether an open alert is reported as resolved, muted or not, and whether one stays open.
     private var (closesOpen, leavesOpen) = (false, false)
     private var (allowsRepeats, knowsLiftedAcknowledgement) = (false, false)
@@ -40,6 +43,15 @@ struct PartTally {
         let isUnseen = alert.standing == .unconfirmed && knowledge.unseen.contains(alert.hash)
         let known = isUnseen ? .firing : knowledge[alert.hash]
         let standing = alert.standing.trusted(known, knowledge, awaitsSenders: rules.awaitsSenders)
+        if closesIncidentWhenMuted, standing?.isResolved == true,
+            // The second case is an end that the group keeps for another integration.
+            alert.mute == .muted || alert.endsQuietly && known == .stillOpen
+        {
+            // In a page, it would empty `.CommonLabels`, from which templates take the priority.
+            // Scene: `an end while muted is in no page`
+            mutedEnds.append(parts.count)
+            return parts.append(.omitted)
+        }
         let part = AlertPart(
             known, standing, alert.mute,
             onlyIfOpen: isFormer || alert.standing.isResolved && alert.endsQuietly,
@@ -76,11 +88,12 @@ struct PartTally {
 
     /// The notification, or nil if there is no reason for one.
     var message: Decision.Message? {
+        if let closing = closingForMutedEnds { return closing }
         let reason = reason
         let silenced = reason == nil ? newlySilenced : []
         guard reason != nil || !silenced.isEmpty else { return nil }
         var message = Decision.Message(
-            reason: reason ?? .silenced, hasPagingAlert: hasPaging && reason != nil)
+            reason: reason ?? .silenced, hasPagingAlert: hasPaging && reason != nil, hasNewAlert: hasNewAlert)
         message.positions.reserveCapacity(alerts.count)
         for i in alerts.indices where parts[i] != .omitted || silenced.contains(i) {
             message.positions.append(i)
@@ -90,6 +103,30 @@ struct PartTally {
                 message.entry.firing.append(alerts[i].hash)
             }
         }
+        return message
+    }
+
+    /// Whether an alert pages that the receiver does not have as firing.
+    var hasNewAlert: Bool { hasNewPaging && !isFormer }
+
+    private var closesIncidentWhenMuted: Bool {
+        rules.integration.opensIncidents && rules.integration.notifyResolvedWhenMuted
+    }
+
+    /// The resolution of an incident whose last alerts have ended while they were muted.
+    private var closingForMutedEnds: Decision.Message? {
+        guard !mutedEnds.isEmpty, !hasResolved, let entry = knowledge.entry, entry.timestamp <= rules.now,
+            entry.isIncidentOpen
+        else { return nil }
+        let open = mutedEnds.filter { knowledge[alerts[$0].hash].isOpen }
+        // On a muted route any alert holds the incident, because the route for the other hours may share it.
+        // Scene: `a muted route does not close an incident while any alert of the group fires`
+        let isHeld = alerts.contains {
+            !$0.standing.isResolved && (rules.isRouteMuted || !isFormer && knowledge.isIncidentHeld(by: $0))
+        }
+        guard !isHeld, isFormer ? !open.isEmpty && !leavesOpen : !hasPaging && !hasListed else { return nil }
+        var message = Decision.Message(reason: .allAlertsResolved, positions: open.isEmpty ? mutedEnds : open)
+        message.entry.resolved = message.positions.map { alerts[$0].hash }
         return message
     }
 
@@ -165,10 +202,7 @@ struct PartTally {
         // flush lacks, and then the group must not be reported as resolved.
         // Scene: `a node that waited for its position does not resolve a group in which a peer has seen news`
         guard let entry = knowledge.entry, entry.timestamp <= rules.now else { return false }
-        // Alerts in `stillOpen` count as firing too, unless the last notification resolved the group. This
-        // matches Alertmanager, which has no `stillOpen` and keeps such alerts in the entry as firing.
-        return knowledge.hasFiring
-            || hasNewResolved && !entry.stillOpen.isEmpty && entry.reason != .allAlertsResolved
+        return knowledge.hasFiring || hasNewResolved && entry.isIncidentOpen
     }
 
     /// The indices of the open alerts that are silenced. Empty unless `notify_silenced` has yet to report at

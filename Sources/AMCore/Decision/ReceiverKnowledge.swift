@@ -22,6 +22,7 @@ struct ReceiverKnowledge: Sendable {
     let entry: LogEntry?
     /// See `LogEntry.unseen`.
     let unseen: Set<UInt64>
+    let withheld: Withheld
     /// Whether a page could not be delivered, so that `notify_missed` owes a resolved notification in its place.
     var hasMissedPage = false
     /// Whether a failed attempt since the entry reached some recipients, who then know more than the log says.
@@ -33,11 +34,13 @@ struct ReceiverKnowledge: Sendable {
     init(_ entry: LogEntry?) {
         self.entry = entry
         unseen = Set(entry?.unseen ?? [])
+        withheld = entry?.withheld ?? Withheld()
         guard let entry else { return }
         states.reserveCapacity(entry.firing.count + entry.stillOpen.count + entry.resolved.count)
         for hash in entry.resolved { states[hash] = .resolved }
         for hash in entry.stillOpen { states[hash] = .stillOpen }
         for hash in entry.firing { states[hash] = .firing }
+        for hash in withheld.dropped { drop(hash) }
     }
 
     subscript(alert: UInt64) -> State { states[alert] ?? .notNotified }
@@ -46,6 +49,25 @@ struct ReceiverKnowledge: Sendable {
     var notifiedAt: Timestamp { entry?.timestamp ?? .zero }
     /// Whether the last notification listed a firing alert. That alert may have left the group since.
     var hasFiring: Bool { entry?.firing.isEmpty == false }
+
+    /// Whether the receiver has an alert as firing, or would have, had its last notification's node not lacked it.
+    func lists(_ alert: UInt64) -> Bool { self[alert] == .firing || unseen.contains(alert) }
+
+    /// Whether neither a flush nor a notification has followed an expiry, so that Alertmanager would still report it.
+    func isFresh(expiryAt: Timestamp?, seenUpTo: Timestamp) -> Bool {
+        expiryAt.map { $0 > max(seenUpTo, notifiedAt) } ?? false
+    }
+
+    /// Whether a muted alert that is not resolved belongs to the open incident: the last notification listed it, or
+    /// it has begun since. An older one, such as a known fault that is silenced for a week, does not.
+    func isIncidentHeld(by alert: AlertFacts) -> Bool {
+        lists(alert.hash) || withheld.dropped.contains(alert.hash) || alert.beganAt > notifiedAt
+    }
+
+    /// Lets an alert page again if it fires.
+    mutating func drop(_ alert: UInt64) {
+        if self[alert] == .firing { states[alert] = .stillOpen }
+    }
 
     /// Marks alerts as already reported as resolved, unless the receiver is waiting for their resolution. The
     /// log entry lists only what the last notification resolved. Use this to add what earlier notifications

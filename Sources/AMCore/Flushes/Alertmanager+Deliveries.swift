@@ -64,7 +64,11 @@ extension Alertmanager {
             record(&flush, i, keep: keep)
             sendToOnCall(.delivered(flush.deliveries[i].id, group: flush.group))
             if let line { log(line) }
-            if lagsBehind { catchUp(&flush, i) }
+            if lagsBehind {
+                catchUp(&flush, i)
+            } else if flush.deliveries[i].precedesNews {
+                sendNewsAfterWithheld(&flush, i)
+            }
         case .failed(let text, let mayRetry, let reason):
             if outcome.hasReachedSome {
                 let key = flush.logKey(of: i)
@@ -78,7 +82,11 @@ extension Alertmanager {
             } else {
                 fail(&flush, i, flush.deliveries[i].finalFailure(text, mayRetry: mayRetry), reason)
             }
-            if inFlight.origin != nil { continueAfterLateFailure(&flush, i, of: inFlight, outcome) }
+            if inFlight.origin != nil {
+                continueAfterLateFailure(&flush, i, of: inFlight, outcome)
+            } else if flush.deliveries[i].precedesNews, !mayRetry {
+                sendNewsAfterWithheld(&flush, i)
+            }
         }
         settle(flush)
     }

@@ -6,7 +6,7 @@ extension Flush {
     /// Brings the alerts of a delivery up to date after it has waited for the nodes with a lower position, or
     /// for a retry.
     mutating func updateAlerts(of i: Int, _ tables: Tables, at now: Timestamp) {
-        let before = alerts(of: i)
+        let before = states(of: i)
         var handled: Set<UInt64>?
         var current: [FlushAlert]?
         for (position, alert) in before.enumerated() {
@@ -18,7 +18,7 @@ extension Flush {
                 guard handled?.contains(alert.hash) == true else { continue }
             }
             if current == nil { current = before }
-            current?[position] = FlushAlert(hash: alert.hash, times: times, slot: alert.slot, life: life)
+            current?[position] = FlushAlert(alert.slot, hash: alert.hash, tables, at: now)
         }
         if let current { deliveries[i].currentSnapshot = current }
     }

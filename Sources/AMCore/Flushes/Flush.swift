@@ -13,6 +13,8 @@ struct Flush: Sendable {
         let life: Life
         /// Whether it is unconfirmed and nobody was notified of it before the gap.
         var isOwed = false
+        /// See `Tables.expiry`.
+        var expiredAt: Timestamp?
 
         var isResolved: Bool { life == .resolved }
         /// Whether it can be the reason for a page.
@@ -48,6 +50,11 @@ struct Flush: Sendable {
     /// The timestamps of log entries whose content is older than the flush, although a wrong clock or a slow
     /// attempt has dated them later.
     var postdatedEntries: [LogKey: Timestamp] = [:]
+    /// Whether new alerts are left to the next flush. The group had only expired alerts, so Alertmanager would have
+    /// created it anew, and its `group_wait` is not over.
+    var awaitsGroupWait: Bool
+    /// Whether a delivery has found that its log entry withholds something.
+    var findsWithheld = false
     var plan = FlushPlan.ordinary
     /// The integration of a partial flush, or nil if the flush is for all integrations.
     var onlyIntegration: IntegrationID?
@@ -71,6 +78,8 @@ struct Flush: Sendable {
         groupLabels = tables.groupLabels(of: index)
         groupKey = GroupKey.text(routeKey: entry.key, labels: groupLabels)
         startedAt = now
+        let (seenAt, firstWaitEnd) = (tables.groups[index].expiriesSeenAt, tables.groups[index].firstWaitEnd)
+        awaitsGroupWait = seenAt != .zero && now.steady < firstWaitEnd
         self.positionWait = positionWait
         timeoutStart = now.steady + positionWait
         deadline = timeoutStart + max(entry.route.groupInterval, limits.minFlushTimeout)
@@ -87,16 +96,28 @@ struct Flush: Sendable {
     mutating func resume(_ tables: Tables, at now: Now, positionWait: GoDuration) {
         let timeout = deadline - timeoutStart
         (awaitsCluster, startedAt, self.positionWait) = (false, now, positionWait)
+        awaitsGroupWait = awaitsGroupWait && now.steady < tables.groups[group].firstWaitEnd
         timeoutStart = now.steady + positionWait
         deadline = timeoutStart + timeout
         snapshot = [FlushAlert](AlertOrder.sorted(tables.groups[group].alerts, tables), tables, at: now.wall)
         remaining = Array(snapshot.indices)
     }
 
-    /// The alerts as a delivery sees them. They are parallel to `snapshot`, unless its attempt is outdated.
+    /// The alerts as a delivery reports them. They are parallel to `snapshot`, unless its attempt is outdated.
     func alerts(of i: Int) -> [FlushAlert] {
-        deliveries[i].inFlight?.origin?.alerts ?? deliveries[i].currentSnapshot ?? snapshot
+        if let origin = deliveries[i].inFlight?.origin { return origin.alerts }
+        var alerts = states(of: i)
+        for position in deliveries[i].endedEarly {
+            var times = alerts[position].times
+            times.endsAt = min(times.endsAt, startedAt.wall)
+            alerts[position] = FlushAlert(
+                hash: alerts[position].hash, times: times, slot: alerts[position].slot, life: .resolved)
+        }
+        return alerts
     }
+
+    /// The alerts at the last check of a delivery that has no attempt in flight.
+    func states(of i: Int) -> [FlushAlert] { deliveries[i].currentSnapshot ?? snapshot }
 
     /// The indices in `alerts(of:)` of the alerts that a delivery reports.
     func positions(of i: Int) -> [Int] {
@@ -222,6 +243,16 @@ struct Flush: Sendable {
     }
 }
 
+extension Flush.FlushAlert {
+    /// An alert as it is now.
+    @inline(always)
+    init(_ slot: AlertSlot, hash: UInt64, _ tables: borrowing Tables, at now: Timestamp) {
+        self.init(
+            hash: hash, times: tables.alerts[slot].times, slot: slot, life: tables.life(of: slot, at: now))
+        if life != .firing { expiredAt = tables.expiry(of: times, at: now) }
+    }
+}
+
 extension [Flush.FlushAlert] {
     /// The alerts in some slots as they are now.
     init(_ slots: some Collection<AlertSlot>, _ tables: borrowing Tables, at now: Timestamp) {
@@ -230,10 +261,7 @@ extension [Flush.FlushAlert] {
         var scratch = ByteBuilder()
         for slot in slots {
             let hash = AlertHash.hash(of: tables.alerts[slot].labels, tables.labels.texts, scratch: &scratch)
-            append(
-                Flush.FlushAlert(
-                    hash: hash, times: tables.alerts[slot].times, slot: slot,
-                    life: tables.life(of: slot, at: now)))
+            append(Flush.FlushAlert(slot, hash: hash, tables, at: now))
         }
     }
 

@@ -61,7 +61,9 @@ extension Flush {
     mutating func addressRecipients(_ tables: Tables, at now: Now) -> [Int] {
         switch plan {
         case .ordinary:
+            // A resolution is not withheld for good because its alert has been silenced since.
             remaining.isEmpty
+                && !tables.logEntries(of: groupKey, tables.route(of: group)).contains(where: \.withholds)
                 ? [] : address(.init(receiver: tables.route(of: group).receiver, role: .own), at: now)
         case .onCall(let recipients, _): recipients.flatMap { address($0, at: now) }
         }

@@ -7,6 +7,7 @@ extension Alertmanager {
         let key = flush.logKey(of: i)
         let previous = tables.notificationLog[key]
         flush.deliveries[i].isBetweenNotices = false
+        if previous?.withholds == true { flush.findsWithheld = true }
         counters.logQueries += 1
         if previous == nil { counters.logQueryMisses += 1 }
         var needsUpdate = true
@@ -15,7 +16,7 @@ extension Alertmanager {
         case .send(let message):
             flush.deliveries[i].prepare(message, after: previous)
             return .pass
-        case .awaitSenders: flush.keepsResolvedAlerts = true
+        case .postpone: flush.keepsResolvedAlerts = true
         case .leaveToNextFlush:
             // Go back to the flush's snapshot, so that an alert that resolved during the wait stays in the
             // group for the next flush.
@@ -80,6 +81,11 @@ extension Alertmanager {
             flush.deliveries[i].startedAt = now
             record(&flush, i, keep: nil)
             return .drop
+        }
+        // Scene: `the history shows a grace that is cut short as an expiry`
+        for slot in delivery.endedEarly.map({ flush.snapshot[$0].slot }) {
+            let times = tables.alerts[slot].times
+            if times.isResolved(at: now.wall) { events?.reportEnd(slot, times, tables, at: now.wall) }
         }
         let lists = delivery.sentAlerts(among: sent) ?? flush.currentAlerts(of: i, among: sent, tables)
         flush.deliveries[i].sent = lists

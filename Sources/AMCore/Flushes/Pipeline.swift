@@ -51,6 +51,7 @@ enum Pipeline {
         IntegrationStage { $0.waitForPosition(&$1, $2) },
         IntegrationStage { $0.deduplicate(&$1, $2) },
         IntegrationStage { $1.dropIfLeftToOtherRoute($2, $0.tables, at: $0.now) },
+        IntegrationStage { $0.pauseAfterWithheld(&$1, $2) },
         IntegrationStage {
             $1.pauseBetweenNotices(
                 $2, pause: $0.options.limits.noticePause, positionWait: $0.positionWait, $0.tables, at: $0.now

@@ -37,8 +37,15 @@ extension Alertmanager {
         }
         tables.groups[group].awaitsFirstPost = false
         // The minimum wait lets the other alerts of the same rule evaluation arrive.
-        restartTimer(
-            of: group, in: max(firstWait(of: group, forAlertSince: startsAt), options.limits.reviewDelay))
+        let wait = max(firstWait(of: group, forAlertSince: startsAt), options.limits.reviewDelay)
+        restartTimer(of: group, in: wait)
+        if tables.groups[group].expiriesSeenAt != .zero {
+            // Flush early for the withheld resolution alone (`Flush.awaitsGroupWait`). On a later node, that flush
+            // would outlast the wait, and delay the page.
+            // Scene: `a withheld resolution goes before the page of a new alert, which keeps its time`
+            let early = max(wait - options.limits.withheldLead, options.limits.reviewDelay)
+            schedule(group, in: positionWait == .zero ? early : wait)
+        }
         writeGroup(group)
     }
 

@@ -37,6 +37,9 @@ package struct Group: Sendable {
     /// When the wait of a restarted timer (`firstWait`) ends. The group is flushed then, even if the timer
     /// from before the restart has caused a flush shortly before.
     var firstWaitEnd = SteadyTime(nanoseconds: .min)
+    /// When its last flush began, if that had expired alerts, and otherwise zero. Alertmanager would have removed
+    /// these alerts then.
+    var expiriesSeenAt = Timestamp.zero
     /// When the group was created, or zero if it was restored from the journal.
     var createdAt = Timestamp.zero
     /// The integrations in whose queues it waits. Without duplicates.

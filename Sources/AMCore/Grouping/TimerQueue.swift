@@ -35,8 +35,6 @@ struct TimerQueue: Sendable {
         case alive
         /// Move more alerts into the groups that a reload gave them.
         case regroup
-        /// Resolve the unconfirmed alerts that peers have reported as resolved.
-        case applyPeerResolutions
         /// Remove resolved alerts.
         case collectAlerts
         /// Remove old silences and notification log entries.

@@ -65,8 +65,11 @@ extension OnCall {
         let route = tables.route(of: group)
         let receiver = tables.ownRecipient(of: route, at: now.wall)
         let free = Set(survey.freeAlerts.map(\.slot))
+        // An expired alert is no sign that somebody has answered.
+        // Scene: `an expired alert does not stop the steps for its successor`
         let others = tables.groups[group].alerts.filter {
             !free.contains($0) && !tables.isResolved($0, at: now.wall)
+                && tables.expiry(of: tables.alerts[$0].times, at: now.wall) == nil
         }
         let freeAlerts = survey.freeAlerts.map { slot, known in
             let startsAt = tables.alerts[slot].times.startsAt

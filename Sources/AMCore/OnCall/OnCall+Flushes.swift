@@ -138,8 +138,10 @@ extension OnCall {
         var awaited = Set<UInt64>()
         for delivery in flush.deliveries where delivery.integration.sendResolved && !gone.isEmpty {
             let hashes = Set(tables.notificationLog[LogKey(flush.groupKey, delivery.id)]?.openAlerts ?? [])
-            awaited.formUnion(
-                delivery.integration.notifyResolvedWhenMuted ? hashes : hashes.intersection(unmuted))
+            // An incident needs no muted end later, because the end of the alert that holds it will close it.
+            let awaitsMuted =
+                delivery.integration.notifyResolvedWhenMuted && !delivery.integration.opensIncidents
+            awaited.formUnion(awaitsMuted ? hashes : hashes.intersection(unmuted))
         }
         let staying = flush.snapshot.filter { gone.contains($0.slot) && awaited.contains($0.hash) }
         gone.subtract(staying.map(\.slot))

@@ -76,6 +76,14 @@ struct Delivery: Sendable {
     var currentSnapshot: [Flush.FlushAlert]?
     /// The alerts that an attempt was paging for when a reload cancelled it.
     var interruptedPages: [Flush.FlushAlert] = []
+    /// Whether it sends the news that a withheld resolution has preceded, whether that has arrived or not.
+    var followsWithheld = false
+    /// Whether its message follows one that has closed the incident for it, and whether it has waited for that.
+    private(set) var followsClosing = false
+    var hasPausedAfterClosing = false
+    /// See `Decision.Message`.
+    private(set) var endedEarly: [Int] = []
+    private(set) var precedesNews = false
     /// Whether it began when an outdated attempt ended, and so not at the group's timer. After a success it is
     /// the delivery of a partial flush (`catchUp`). After a final failure it starts over within its flush
     /// (`continueAfterLateFailure`). Both may run out of time before their first attempt without failing.
@@ -128,6 +136,9 @@ struct Delivery: Sendable {
     /// Records what its next attempt sends.
     mutating func prepare(_ message: Decision.Message, after previous: LogEntry?) {
         (reason, selected, hasPagingAlert) = (message.reason, message.positions, message.hasPagingAlert)
+        if endedEarly != message.endedEarly { sent = nil }
+        (endedEarly, precedesNews) = (message.endedEarly, message.precedesNews)
+        followsClosing = message.hasPagingAlert && previous?.precedesPage == true
         nextEntry = message.entry
         comparedWith = previous?.timestamp ?? .zero
         let isFirst =
@@ -150,6 +161,7 @@ struct Delivery: Sendable {
     func sentAlerts(among positions: [Int]) -> SentAlerts? {
         guard var sent, sent.positions == positions else { return nil }
         guard let currentSnapshot else { return sent }
+        guard endedEarly.isEmpty else { return nil }
         for (index, position) in positions.enumerated() where sent.alerts[index].isUnconfirmed {
             sent.alerts[index].isUnconfirmed = currentSnapshot[position].life == .unconfirmed
         }
@@ -218,11 +230,11 @@ struct Delivery: Sendable {
     mutating func leave(_ origin: @autoclosure () -> AttemptInFlight.Origin) {
         guard var attempt = inFlight else { return forgetAlerts() }
         attempt.origin = attempt.origin ?? origin()
-        (state, currentSnapshot, selected) = (.delivering(attempt), nil, nil)
+        (state, currentSnapshot, selected, endedEarly) = (.delivering(attempt), nil, nil, [])
     }
 
     /// Drops the delivery's own copy of the alerts, so that it uses the flush's snapshot.
-    mutating func forgetAlerts() { (currentSnapshot, selected, sent) = (nil, nil, nil) }
+    mutating func forgetAlerts() { (currentSnapshot, selected, sent, endedEarly) = (nil, nil, nil, []) }
 }
 
 /// An attempt to notify that has ended.

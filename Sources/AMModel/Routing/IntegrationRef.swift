@@ -18,6 +18,8 @@ package struct IntegrationRef: Sendable, Hashable {
     package var notifySilenced = false
     /// Whether an alert that it has reported as firing is reported as resolved even if it is muted by then.
     package var notifyResolvedWhenMuted = false
+    /// Whether the service opens an incident for a group, which later messages join until one resolves it.
+    package var opensIncidents = false
     /// Whether it gets the notice of a handover.
     package var notifyHandover = false
     /// How long alerts must stay unacknowledged and unmuted, once the escalation has reached the receiver,

@@ -127,6 +127,10 @@ extension OutputFormats {
         for message: APIExplanation.Integration.Told, of integration: APIExplanation.Integration,
         in group: APIExplanation.Group, about alert: APIAlert
     ) -> String {
+        // Only an unconfirmed alert is listed after its `endsAt`.
+        if alert.endsAt.moment < message.at.moment, message.listsAlert == false {
+            return "no longer has this alert as firing; last message of the group"
+        }
         // Ignore a `startsAt` that is after `updatedAt`. If a sender posts only `endsAt`, the server copies it
         // to `startsAt`, so the alert is sent long before it seems to begin.
         let beganLater =

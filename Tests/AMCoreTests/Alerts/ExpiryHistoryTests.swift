@@ -33,17 +33,14 @@ struct ExpiryHistoryTests {
     }
 
     @Test(arguments: [false, true])
-    func `the history shows a grace that is cut short as an expiry`(isByPeer: Bool) {
-        var scene = Self.scene { $0.totalAlertLimit = 1 }
+    func `the history shows a grace that is cut short as an expiry`(isByLimit: Bool) {
+        var scene = Self.scene { $0.totalAlertLimit = isByLimit ? 1 : 0 }
         scene.generatorURL = .prometheusURL
         scene.post(["alertname": "A"], until: 240)
-        scene.advance(to: 300)
-        if isByPeer {
-            scene.turn([.log(scene.entry(at: 300, resolved: "A"))])
-        } else {
-            scene.fire("B", at: 300)
+        scene.fire("B", at: 400)
+        for second in [500.0, 2_000] {
+            scene.advance(to: second)
+            #expect(scene.recordedEnds == [[EndAnnotation.cause: "timed out"]])
         }
-        scene.advance(to: 500)
-        #expect(scene.recordedEnds == [[EndAnnotation.cause: "timed out"]])
     }
 }

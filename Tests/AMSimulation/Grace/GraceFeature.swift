@@ -1,14 +1,12 @@
 internal import AMCore
 internal import AMText
 
-/// Alerts expire without a resolution around a rollout, and the nodes have `--alerts.resolve-grace`. Each is
-/// in a group with an alert that fires and resolves during that grace. Some are from jobs, which get no grace.
+/// Alerts expire without a resolution around a rollout, and the nodes have `--alerts.resolve-grace`. Some are
+/// in a group with an alert that fires during that grace, and so ends it. Some are from jobs, which get no grace.
 /// All times are in seconds of the run.
 final class GraceFeature: Feature {
     private enum Sender: CaseIterable {
-        /// Its link marks the alert at the first post.
         case prometheus
-        /// Its second post marks the alert.
         case loki
         /// It gives the start of its latest run, half a minute before the post.
         case job
@@ -23,6 +21,8 @@ final class GraceFeature: Feature {
         /// By when a flush after the grace must have ended, or nil if the alert is posted during the grace.
         var resolvedBy: Double?
         var acknowledgedAt: Double?
+        /// When another alert of the group begins, if that is before `repostedAt`.
+        var newsAt = Double.infinity
 
         var grace: Double { sender == .job ? 0 : GraceFeature.grace }
         var labels: LabelSet { ["alertname": "Expiring", "job": job] }
@@ -48,7 +48,7 @@ final class GraceFeature: Feature {
         for i in 0..<6 {
             let sender = Sender.allCases[i % Sender.allCases.count]
             let drawn = random.pick(replacements) + random.draw(-Self.grace - interval..<100)
-            let expiry = max(sender == .loki ? Self.start + 2 * Prometheus.alertLife : 100, drawn)
+            let expiry = max(100, drawn)
             var incident = Incident(
                 job: "\(i)", sender: sender, expiry: expiry, repostedAt: expiry + random.draw(5..<300))
             if random.chance(0.6) || sender == .job {
@@ -63,6 +63,7 @@ final class GraceFeature: Feature {
             incidents.append(incident)
             guard random.chance(0.5) else { continue }
             let begin = expiry + random.draw(0..<200)
+            if begin < incident.repostedAt, sender != .job { incidents[incidents.count - 1].newsAt = begin }
             timelines.append(
                 .init(labels: ["alertname": "Passing", "job": incident.job], firing: [begin...begin + 150]))
         }
@@ -80,9 +81,7 @@ final class GraceFeature: Feature {
     func begin(in site: Site) {
         for (i, incident) in incidents.enumerated() {
             let lastPost = max(Self.start, incident.expiry - Prometheus.alertLife)
-            // A job's last run begins after its previous post. Otherwise that post would count as repeated.
-            let limit = incident.sender == .job ? lastPost - 31 : lastPost
-            for at in stride(from: Self.start, to: limit, by: Prometheus.evaluation) + [lastPost] {
+            for at in stride(from: Self.start, to: lastPost, by: Prometheus.evaluation) + [lastPost] {
                 post(incident, at: at, Self.start...min(at + Prometheus.alertLife, incident.expiry), in: site)
             }
             for at in stride(from: incident.repostedAt, to: incident.end + 360, by: Prometheus.evaluation) {
@@ -108,7 +107,8 @@ final class GraceFeature: Feature {
             let start = incident.sender == .job ? min(at, span.upperBound) - 30 : span.lowerBound
             let posted = Posted(
                 incident.labels, from: start, until: span.upperBound,
-                generatorURL: incident.sender == .prometheus ? "/graph?g0.expr=up" : "")
+                generatorURL: [.prometheus: "/graph?g0.expr=up", .loki: "/explore?left="][incident.sender]
+                    ?? "")
             for machine in site.world.clusterNodes { site.world.post([posted], to: machine, after: 0.01) }
         }
     }
@@ -134,7 +134,8 @@ final class GraceFeature: Feature {
             }
         }
         var faults: [String] = []
-        let firesUntil = incident.resolvedBy == nil ? incident.end : incident.expiry + incident.grace
+        let firesUntil = min(
+            incident.newsAt, incident.resolvedBy == nil ? incident.end : incident.expiry + incident.grace)
         if some(in: 0..<firesUntil, where: { $0?.isResolved != false }) {
             faults.append("resolved or omitted before \(firesUntil.shown)")
         }

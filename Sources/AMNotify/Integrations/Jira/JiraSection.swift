@@ -43,6 +43,8 @@ extension JiraSection: IntegrationSection {
     package static let typeName = "jira.JiraConfig"
     package static var globalFields: [Field<GlobalSettings>] { Global.fields }
     package static var opensIncidents: Bool { true }
+    /// People silence an alert while they work on its issue, and each message overwrites their edits.
+    package static var resolvesWhenMuted: Bool { false }
 
     private static var standard: JiraSection {
         var section = JiraSection()

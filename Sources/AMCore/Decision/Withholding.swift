@@ -1,0 +1,120 @@
+internal import AMText
+
+/// Applies the resolve grace to one decision. The grace changes only *when* an expiry is reported:
+///
+/// 1. While expiries and the returns of the same alerts are the only news, an expired alert counts as firing.
+///    `Flush.withholdExpiries` records what Alertmanager would have sent.
+/// 2. With any other news, at the end of a grace, and before a time interval mutes the route, it counts as
+///    resolved, as in Alertmanager.
+/// 3. If Alertmanager would have reported it at an earlier flush, that report goes before a new alert's, in a
+///    message of its own. Otherwise the new alert would join the open incident, and page nobody.
+struct Withholding {
+    private var knowledge: ReceiverKnowledge
+    private let alerts: [AlertFacts]
+    private let rules: DeliveryRules
+    private var withheld: Withheld { knowledge.withheld }
+
+    /// Returns the notification, or nil if there is no reason for one.
+    static func message(
+        _ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules
+    ) -> Decision.Message? {
+        guard !knowledge.withheld.resolved.isEmpty || alerts.contains(where: { $0.expiredAt != nil }) else {
+            return PartTally(knowledge, alerts, rules).message
+        }
+        return Withholding(knowledge, alerts, rules).message
+    }
+
+    private init(_ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules) {
+        (self.knowledge, self.alerts, self.rules) = (knowledge, alerts, rules)
+        // Scene: `an alert that fails again between the end of its grace and the next flush pages`
+        for alert in alerts where hasReturned(alert) && alert.beganAt >= withheld.until {
+            self.knowledge.drop(alert.hash)
+        }
+    }
+
+    private var message: Decision.Message? {
+        let waiting = PartTally(knowledge, alerts.map(whileWaiting), rules)
+        guard waiting.hasNewAlert || waiting.hasNewResolved || isOver else { return waiting.message }
+        if waiting.hasNewAlert, rules.integration.sendResolved, rules.sendsWithheldFirst,
+            alerts.contains(where: {
+                isUnreported($0) && !isFresh($0) || withheld.closesIncident && hasReturned($0)
+            })
+        {
+            guard var first = report(withReturned: withheld.closesIncident, isAlone: true) else {
+                return waiting.message
+            }
+            first.precedesNews = true
+            first.entry.precedesPage = first.entry.firing.isEmpty
+            return first
+        }
+        return report(withReturned: false, isAlone: false)
+    }
+
+    private func hasReturned(_ alert: AlertFacts) -> Bool {
+        withheld.resolved.contains(alert.hash) && alert.expiredAt == nil && !alert.standing.isResolved
+    }
+
+    private func isFresh(_ alert: AlertFacts) -> Bool {
+        !withheld.resolved.contains(alert.hash)
+            && knowledge.isFresh(expiryAt: alert.expiredAt, seenUpTo: rules.expiriesSeenAt)
+    }
+
+    /// Whether Alertmanager reports an alert as resolved, now or earlier, and the receiver has not got that. A
+    /// silence or inhibition that begins later does not swallow the report.
+    /// Scene: `a withheld resolution is sent although its alert is silenced by then`
+    private func isUnreported(_ alert: AlertFacts) -> Bool {
+        if withheld.resolved.contains(alert.hash) { return !hasReturned(alert) && !rules.isRouteMuted }
+        return alert.expiredAt != nil && alert.mute != .muted
+            && (isFresh(alert) || knowledge.lists(alert.hash))
+    }
+
+    /// Whether the report can wait no longer.
+    private var isOver: Bool {
+        let unreported = alerts.filter(isUnreported)
+        // Scene: `the night route closes its incident before the day route takes over`
+        guard unreported.contains(where: { $0.standing.isResolved || rules.isRouteMutedSoon }) else {
+            return false
+        }
+        if withheld.closesIncident || unreported.contains(where: isFresh) { return true }
+        // Alertmanager's report listed other alerts as firing. If they are muted now, ours would close their incident.
+        // Scene: `a late report does not close the incident of an alert that was silenced meanwhile`
+        let others = alerts.filter { !isUnreported($0) && !$0.standing.isResolved }
+        return others.contains { $0.mute != .muted && $0.expiredAt == nil }
+            || !others.contains(where: knowledge.isIncidentHeld)
+    }
+
+    /// An alert as a decision sees it while the report is withheld.
+    private func whileWaiting(_ alert: AlertFacts) -> AlertFacts {
+        var alert = alert
+        if isUnreported(alert) {
+            alert.standing = .unconfirmed
+        } else if alert.expiredAt != nil, alert.standing.isResolved {
+            // It was muted when it expired, or its end has been reported. Alertmanager has forgotten it.
+            // Scene: `an alert that expired while it was muted stays out of later messages`
+            (alert.standing, alert.mute) = (.resolved, .muted)
+        }
+        return alert
+    }
+
+    /// - Parameters:
+    ///   - withReturned: Whether withheld alerts that fire again are reported as resolved too.
+    ///   - isAlone: Whether all other news is left to the next message.
+    private func report(withReturned: Bool, isAlone: Bool) -> Decision.Message? {
+        var ended: Set<Int> = []
+        let facts = alerts.indices.map { i in
+            var alert = alerts[i]
+            if isUnreported(alert) || withReturned && hasReturned(alert) {
+                if !alert.standing.isResolved { ended.insert(i) }
+                (alert.standing, alert.mute) = (.resolved, .none)
+            } else if isAlone, alert.standing.isResolved || knowledge[alert.hash] != .firing {
+                (alert.standing, alert.mute) = (.unconfirmed, .muted)
+            } else {
+                alert = whileWaiting(alert)
+            }
+            return alert
+        }
+        guard var message = PartTally(knowledge, facts, rules).message else { return nil }
+        message.endedEarly = message.positions.filter(ended.contains)
+        return message
+    }
+}
