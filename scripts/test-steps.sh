@@ -3,7 +3,7 @@
 
 # Runs simulations for `run_tests`. The seeds are fixed, so that a commit does not fail for a bug that it has not
 # introduced. New seeds run weekly.
-# $1: the path of amsim. $2: simulated hours, slow, queues, on-call, or one of its features. $3 and $4: the first and last seed.
+# $1: the path of amsim. $2: simulated hours, slow, queues, pager, on-call, or one of its features. $3 and $4: the first and last seed.
 simulate() {
     local log=$logs/sim-$2-$3
     timeout 1800 "$1" "$3" "$2" $(($4 - $3 + 1)) "junit=$report" >"$log" 2>&1 && return

@@ -92,6 +92,7 @@ check_simulation() {
     run_tests "simulation: on-call seeds 5 to 120" simulate "$amsim" on-call 5 120
     run_tests "simulation: slow receivers, seeds 1 to 20" simulate "$amsim" slow 1 20
     run_tests "simulation: queues, seeds 1 to 10" simulate "$amsim" queues 1 10
+    run_tests "simulation: the pager, seeds 1 to 3000" simulate "$amsim" pager 1 3000
     run_tests "simulation: storm seeds 1 to 3" simulate "$amsim" storm 1 3
 }
 
@@ -119,6 +120,7 @@ check_all() {
     check "generated pages of the manual" scripts/docs.sh --check
     run_tests "simulation: seeds 1 to 2, 2 h each" simulate .build-debug/debug/amsim 2 1 2
     run_tests "simulation: on-call seeds 1 to 4" simulate .build-debug/debug/amsim on-call 1 4
+    run_tests "simulation: the pager, seeds 1 to 30" simulate .build-debug/debug/amsim pager 1 30
     collect
     repeat_tests
 }

@@ -23,6 +23,7 @@ jobs:
           - {kind: 2, count: 3000}
           - {kind: queues, count: 1000}
           - {kind: on-call, count: 10000}
+          - {kind: pager, count: 50000}
           - {kind: storm, count: 300}
           - {kind: calls, count: 300}
     steps:

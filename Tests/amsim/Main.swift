@@ -5,7 +5,7 @@ import Glibc
 /// Runs simulations and prints their errors.
 enum Program {
     private static let usage = """
-        usage: amsim SEED HOURS|slow|queues|on-call|FEATURE [COUNT [trace]] [nodes=N] [with=SWITCH,...] [junit=FILE]
+        usage: amsim SEED HOURS|slow|queues|on-call|pager|FEATURE [COUNT [trace]] [nodes=N] [with=SWITCH,...] [junit=FILE]
         features: \(Switch.features.map(\.rawValue).joined(separator: ", "))
         switches: \(Switch.allCases.map(\.rawValue).joined(separator: ", "))
         """
@@ -16,8 +16,21 @@ enum Program {
             return 2
         }
         var results = JUnitReport(suite: "amsim " + arguments.dropFirst(2).prefix(1).joined())
+        if request.judgesPages {
+            judgePages(request, into: &results)
+        } else {
+            simulate(request, into: &results)
+        }
+        if let path = request.junitPath, !results.write(to: path) {
+            say("cannot write \(path): \(String(cString: strerror(errno)))")
+            return 2
+        }
+        return results.hasFailures ? 1 : 0
+    }
+
+    private static func simulate(_ request: Request, into results: inout JUnitReport) {
         var share = JudgedShare()
-        for seed in request.seed..<(request.seed &+ request.count) {
+        for seed in request.seeds {
             let (report, trace) = request.simulate(seed)
             share.add(judged: report.judged, unjudged: report.unjudged, timed: report.timed)
             for event in trace { say(event) }
@@ -40,14 +53,9 @@ enum Program {
             )
             results.add("enough messages are judged", passed: false)
         }
-        if let path = request.junitPath, !results.write(to: path) {
-            say("cannot write \(path): \(String(cString: strerror(errno)))")
-            return 2
-        }
-        return results.hasFailures ? 1 : 0
     }
 
-    private static func say(_ line: String) {
+    static func say(_ line: String) {
         var bytes = Array(line.utf8)
         bytes.append(0x0A)
         bytes.withUnsafeBytes { _ = write(1, $0.baseAddress, $0.count) }

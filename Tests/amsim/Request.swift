@@ -8,12 +8,13 @@ struct Request {
         case queues
         /// - Parameter feature: The only feature of the runs, or nil if the seed decides.
         case onCall(feature: Switch?)
+        case pager
     }
 
     let seed: UInt64
     private(set) var count: UInt64 = 1
     private let kind: Kind
-    private var isTraced = false
+    private(set) var isTraced = false
     private(set) var junitPath: String?
     /// Nil if the seed decides.
     private var nodes: Int?
@@ -49,6 +50,9 @@ struct Request {
         if case .onCall(feature: nil) = kind { switches == nil && nodes == nil } else { false }
     }
 
+    var seeds: Range<UInt64> { seed..<(seed &+ count) }
+    var judgesPages: Bool { if case .pager = kind { true } else { false } }
+
     func simulate(_ seed: UInt64) -> (report: Report, trace: [String]) {
         switch kind {
         case .hours(let hours, let hasSlowReceivers):
@@ -64,11 +68,13 @@ struct Request {
             let switches =
                 switches?.union([feature].compactMap(\.self)) ?? Switch.draw(seed: seed, feature: feature)
             return OnCallRun(seed: seed, nodes: nodes, switches: switches).run(isTraced: isTraced)
+        case .pager: preconditionFailure("the pager's judge runs no cluster")
         }
     }
 
     private static func kind(_ argument: String) -> Kind? {
         if argument == "on-call" { return .onCall(feature: nil) }
+        if argument == "pager" { return .pager }
         if argument == "queues" { return .queues }
         if argument == "slow" { return .hours(1, hasSlowReceivers: true) }
         return Switch.features.first { $0.rawValue == argument }.map(Kind.onCall)

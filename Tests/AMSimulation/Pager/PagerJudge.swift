@@ -1,0 +1,222 @@
+/// Finds what the people on one channel get with Alertmanager's settings (the *baseline*), and not with the defaults.
+struct PagerJudge {
+    typealias Spell = PagerTruth.Spell
+
+    struct Finding {
+        var row: PagerRow
+        var channel: PagerMessage.Channel
+        var at: Double
+        var spells: [Spell] = []
+        var excuse: PagerRow?
+
+        func isAbout(sameAs other: Finding) -> Bool {
+            (row, channel) == (other.row, other.channel) && abs(at - other.at) <= PagerScene.flush + slack
+        }
+    }
+
+    /// A trigger pages only if it opens an incident.
+    struct Incident {
+        var page: PagerMessage
+        var lastTrigger: PagerMessage
+        var resolve: PagerMessage?
+
+        func isOpen(at moment: Double) -> Bool { page.at <= moment && moment < resolve?.at ?? .infinity }
+
+        static func all(in messages: [PagerMessage]) -> [Incident] {
+            var found: [Incident] = []
+            for message in messages {
+                guard let last = found.indices.last, found[last].resolve == nil else {
+                    if !message.firing.isEmpty { found.append(Incident(page: message, lastTrigger: message)) }
+                    continue
+                }
+                if message.firing.isEmpty {
+                    found[last].resolve = message
+                } else {
+                    found[last].lastTrigger = message
+                }
+            }
+            return found
+        }
+    }
+
+    /// A message may come this much later than the baseline's, which covers a resolution that goes first.
+    static let slack = 5.0
+    private static let flush = PagerScene.flush + slack
+    private static let maxAlerts = 2
+
+    private let truth: PagerTruth
+    private let channel: PagerMessage.Channel
+    private let ours: [PagerMessage]
+    private let baseline: [PagerMessage]
+    private let spells: [Spell]
+    private let ourIncidents: [Incident]
+
+    static func findings(_ truth: PagerTruth, ours: [PagerMessage], baseline: [PagerMessage]) -> [Finding] {
+        Set((ours + baseline).map(\.channel)).sorted().flatMap { channel in
+            let judge = PagerJudge(truth, channel, ours, baseline)
+            return judge.unnamedAlerts()
+                + (channel.kind == "pager" ? judge.lostPages() + judge.wrongClosings() : [])
+        }
+    }
+
+    private init(
+        _ truth: PagerTruth, _ channel: PagerMessage.Channel, _ ours: [PagerMessage],
+        _ baseline: [PagerMessage]
+    ) {
+        (self.truth, self.channel) = (truth, channel)
+        (self.ours, self.baseline) = (
+            ours.filter { $0.channel == channel }, baseline.filter { $0.channel == channel }
+        )
+        spells = truth.spells.filter { channel.group.isEmpty || $0.alert.rule == channel.group }
+        ourIncidents = Incident.all(in: self.ours)
+    }
+
+    private func finding(_ row: PagerRow, _ at: Double, _ spells: [Spell], _ excuse: PagerRow? = nil)
+        -> Finding
+    {
+        Finding(row: row, channel: channel, at: at, spells: spells, excuse: excuse)
+    }
+
+    private func isDue(_ spell: Spell, in message: PagerMessage) -> Bool {
+        message.firing.contains(spell.alert) && truth.isDue(spell, at: message.at, by: message.receiver)
+    }
+
+    /// By when a failure that the baseline names in `message` must be named, and the excuse if it is not.
+    ///
+    /// The first alert of a group is due after `group_wait`. A later one waits for the group's timer, whose phase
+    /// may differ between the runs.
+    private func terms(of spell: Spell, after message: PagerMessage) -> (deadline: Double, excuse: PagerRow?)
+    {
+        let due = truth.period(around: message.at) { truth.isDue(spell, at: $0, by: channel.receiver) }
+        let isFirst = !spells.contains { $0.begin < spell.begin && spell.begin <= $0.end + Self.flush }
+        let isOnTimer = !isFirst || message.at > spell.begin + PagerScene.groupWait + Self.slack
+        let latest = message.at <= due.lowerBound + PagerScene.flush ? due.lowerBound : message.at
+        let deadline = isOnTimer ? latest + Self.flush : message.at + Self.slack
+        if spell.pausedAt != nil {
+            let last = ours.last { $0.at < spell.begin && ($0.firing + $0.resolved).contains(spell.alert) }
+            let isKnown =
+                last?.firing.contains(spell.alert) == true
+                || truth.isAcknowledged(spell.alert, since: spell.origin, at: message.at)
+            let isOpen = channel.kind != "pager" || ourIncidents.contains { $0.isOpen(at: message.at) }
+            if isKnown, isOpen || channel.receiver == "backup" { return (deadline, .sameAlertReturns) }
+        }
+        return (deadline, due.upperBound < deadline ? .shorterThanFlush : nil)
+    }
+
+    /// Whether the group was quiet for less than a flush, which a run may miss by the phase of its timer.
+    private func pausesBriefly(in span: ClosedRange<Double>) -> Bool {
+        truth.holdsBriefly(in: span) { moment in
+            !spells.contains { truth.isHeard($0, at: moment, by: channel.receiver) }
+        }
+    }
+
+    private func unnamedAlerts() -> [Finding] {
+        spells.flatMap { spell -> [Finding] in
+            guard let first = baseline.first(where: { isDue(spell, in: $0) }) else { return [] }
+            var (deadline, excuse) = terms(of: spell, after: first)
+            let naming = ours.filter {
+                spell.begin <= $0.at && $0.at <= deadline && $0.firing.contains(spell.alert)
+            }
+            guard let named = naming.first else {
+                if excuse == nil, isHiddenByPhase(spell, until: first.at) { excuse = .shorterThanFlush }
+                return [finding(.notNamed, first.at, [spell], excuse)]
+            }
+            func shows(_ message: PagerMessage) -> Bool {
+                message.alerts.prefix(Self.maxAlerts).contains { $0.alert == spell.alert }
+            }
+            if channel.kind == "webhook", shows(first), !naming.contains(where: shows) {
+                return [finding(.notNamed, first.at, [spell], .cutByMaxAlerts)]
+            }
+            return excuse == .sameAlertReturns ? [] : downgrade(named, first, [spell])
+        }
+    }
+
+    /// Whether our last message still has the alert as firing, because no flush of ours saw a short state: a pause
+    /// of the alert or of the group, or another alert's failure, whose message would have left this one out.
+    private func isHiddenByPhase(_ spell: Spell, until moment: Double) -> Bool {
+        guard let last = ours.last(where: { $0.at < spell.begin }), last.firing.contains(spell.alert) else {
+            return false
+        }
+        let span = last.at...moment
+        return pausesBriefly(in: span)
+            || truth.holdsBriefly(in: span) { at in
+                !spells.contains { $0.alert == spell.alert && $0.fires(at: at) }
+            }
+            || spells.contains { other in truth.holdsBriefly(in: span) { truth.isDue(other, at: $0) } }
+    }
+
+    private func lostPages() -> [Finding] {
+        var (found, pages, closedAt) = ([Finding](), ourIncidents.map(\.page), Double?.none)
+        for incident in Incident.all(in: baseline) {
+            defer { closedAt = incident.resolve?.at }
+            let due = spells.filter { isDue($0, in: incident.page) }
+            let terms = due.map { self.terms(of: $0, after: incident.page) }
+            guard let deadline = terms.map(\.deadline).min() else { continue }
+            // A step comes earlier if its timer has run on through a grace.
+            let earliest =
+                incident.page.at - Self.flush - (channel.receiver == "backup" ? PagerScene.stepDelay : 0)
+            if let index = pages.firstIndex(where: { earliest <= $0.at && $0.at <= deadline }) {
+                found += downgrade(pages.remove(at: index), incident.page, due)
+                continue
+            }
+            var excuse = terms.allSatisfy { $0.excuse != nil } ? terms[0].excuse : nil
+            if excuse == nil, let closedAt, pausesBriefly(in: closedAt - Self.slack...closedAt) {
+                excuse = .shorterThanFlush
+            }
+            found.append(finding(.pageLost, incident.page.at, due, excuse))
+        }
+        return found
+    }
+
+    private func downgrade(_ message: PagerMessage, _ expected: PagerMessage, _ due: [Spell]) -> [Finding] {
+        guard channel.kind == "pager", expected.isCritical, !message.isCritical else { return [] }
+        // At our moment, the baseline would also have listed a warning that has been heard within a flush.
+        let isByPhase =
+            abs(message.at - expected.at) > Self.slack
+            && message.alerts.allSatisfy { alert, _ in
+                alert.isCritical
+                    || spells.contains {
+                        $0.alert == alert && $0.begin <= message.at && message.at <= $0.end + Self.flush
+                    }
+            }
+        return [finding(.lowerPriority, expected.at, due, isByPhase ? .shorterThanFlush : nil)]
+    }
+
+    private func wrongClosings() -> [Finding] {
+        let expected = Incident.all(in: baseline)
+        var found: [Finding] = []
+        for (index, incident) in ourIncidents.enumerated() {
+            guard let resolve = incident.resolve else {
+                if expected.last.map({ $0.resolve != nil }) == true {
+                    found.append(finding(.openForGood, incident.page.at, []))
+                }
+                continue
+            }
+            let next = ourIncidents.dropFirst(index + 1).first?.page
+            if let next, next.receiver == resolve.receiver, next.at < resolve.at + truth.scene.latency + 1,
+                !baseline.contains(where: { $0.at == resolve.at && $0.firing.isEmpty })
+            {
+                found.append(finding(.maySwap, next.at, []))
+            }
+            // The baseline has closed it too, since the last trigger or within a flush.
+            let (last, later) = (incident.lastTrigger, resolve.at + Self.flush)
+            let staysClosed = next.map { $0.at > later } ?? true
+            guard expected.contains(where: { $0.isOpen(at: resolve.at) && $0.isOpen(at: later) }),
+                staysClosed
+                    || !baseline.contains(where: {
+                        $0.firing.isEmpty && last.at < $0.at && $0.at <= resolve.at
+                    })
+            else { continue }
+            let firing = spells.filter { spell in
+                guard spell.begin < resolve.at, spell.fires(at: resolve.at) else { return false }
+                let isListed = last.firing.contains(spell.alert) && spell.origin <= last.at
+                let isHeard = truth.isHeard(spell, at: resolve.at)
+                guard staysClosed, spell.fires(at: later) else { return isListed && isHeard }
+                // A step's receiver waits only for the alerts that it was paged for.
+                return isListed || channel.receiver != "backup" && (isHeard || spell.origin > last.at)
+            }
+            if !firing.isEmpty { found.append(finding(.closedWhileFiring, resolve.at, firing)) }
+        }
+        return found
+    }
+}
