@@ -85,6 +85,17 @@ struct YAMLTests {
         #expect(widths == [[82, 81, 41], [84, 81, 42], [85, 81, 42], [83, 81, 41]])
     }
 
+    /// Alertmanager escapes each character of a string that begins with a byte-order mark. The value is the same.
+    @Test(arguments: [#""\uFEFFa b""#, #""a\uFEFFb""#, #""a\0b""#, #""a\Nb""#])
+    func `an invisible character is escaped, and survives`(source: String) {
+        #expect(Self.written("v: \(source)\n") == "v: \(source)\n")
+    }
+
+    @Test func `a string longer than the buffer of libyaml is written whole`() {
+        let text = String(repeating: "é", count: 100_000)
+        #expect(YAMLEmitter.text(of: .list([.text(text), .text("")])) == "- \(text)\n- \"\"\n")
+    }
+
     @Test func `a scalar with the style of a list puts the next mapping on one line`() {
         let element = YAMLOutput.fields([.init(key: "l", isFlow: true, value: .text("UTC"))])
         let text = YAMLEmitter.text(of: .fields([.init(key: "k", value: .list([element, element]))]))

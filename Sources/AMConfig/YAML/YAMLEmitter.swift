@@ -1,179 +1,93 @@
-/// Writes a configuration as YAML 1.1, byte for byte as Alertmanager does.
-/// Source: yaml.v2 encode.go and emitterc.go: two spaces of indentation, lists not indented below their key,
-/// lines folded at the first space beyond column 80.
-package struct YAMLEmitter {
-    /// The context in which a node is written.
-    struct Position {
-        var isInMapping = false
-        var isSimpleKey = false
+internal import CYAML
+
+/// Writes a configuration as Alertmanager does, whose yaml.v2 has a port of libyaml's emitter.
+/// Source: yaml.v2 encode.go.
+package struct YAMLEmitter: ~Copyable {
+    private let emitter: UnsafeMutablePointer<yaml_emitter_t> = .allocate(capacity: 1)
+    private let output: UnsafeMutablePointer<[UInt8]> = .allocate(capacity: 1)
+    /// Set by a field whose list belongs on one line; the next list or mapping resets it.
+    private var wantsFlow: Bool = false
+
+    private init() {
+        output.initialize(to: [])
+        let status: Int32 = yaml_emitter_initialize(emitter)
+        precondition(status == 1, "libyaml is out of memory")
+        yaml_emitter_set_unicode(emitter, 1)
+        yaml_emitter_set_output(
+            emitter,
+            { output, bytes, count in
+                output?.assumingMemoryBound(to: [UInt8].self).pointee
+                    .append(contentsOf: UnsafeBufferPointer(start: bytes, count: count))
+                return 1
+            }, output)
     }
 
-    static let width = 80
-    private static let step = 2
-
-    var output: [UInt8] = []
-    var column = 0
-    var indent = -1
-    /// Whether the last byte was whitespace, so that no further separator is needed.
-    var isSpaced = true
-    /// Whether the current line has only indentation and list markers so far.
-    var isIndentation = true
-    var flowLevel = 0
-    /// Set by a field whose list belongs on one line; the next list or mapping resets it.
-    private var wantsFlow = false
-
-    private init() {}
+    deinit {
+        yaml_emitter_delete(emitter)
+        emitter.deallocate()
+        output.deinitialize(count: 1)
+        output.deallocate()
+    }
 
     package static func text(of value: YAMLOutput) -> String {
-        var emitter = YAMLEmitter()
-        emitter.write(value, Position())
-        emitter.writeIndent()
-        return String(decoding: emitter.output, as: UTF8.self)
+        var writer: YAMLEmitter = YAMLEmitter()
+        writer.emit { yaml_stream_start_event_initialize($0, YAML_UTF8_ENCODING) }
+        writer.emit { yaml_document_start_event_initialize($0, nil, nil, nil, 1) }
+        writer.write(value)
+        // The end of the document flushes the output. The end of the stream would add the line `...` after a
+        // string that ends with an empty line, and the caller could not append further parts.
+        writer.emit { yaml_document_end_event_initialize($0, 1) }
+        return String(decoding: writer.output.pointee, as: UTF8.self)
     }
 
-    private mutating func write(_ value: YAMLOutput, _ around: Position) {
+    private mutating func write(_ value: YAMLOutput) {
         switch value {
-        case .null: writeScalar("null", .plain, around)
-        case .literal(let text): writeScalar(text, .plain, around)
-        case .secret: writeScalar(Secret.mask, YAMLScalarStyle.wanted(for: Secret.mask), around)
-        case .text(let text): writeScalar(text, YAMLScalarStyle.wanted(for: text), around)
-        case .list(let items): writeList(items, around)
+        case .null: write(.literal("null"))
+        case .secret: write(.text(Secret.mask))
+        case .literal(let text): writeScalar(text, YAML_PLAIN_SCALAR_STYLE)
+        case .text(let text): writeScalar(text, YAMLScalarStyle.wanted(for: text))
+        case .list(let items):
+            let style = takeFlow() ? YAML_FLOW_SEQUENCE_STYLE : YAML_BLOCK_SEQUENCE_STYLE
+            emit { yaml_sequence_start_event_initialize($0, nil, nil, 1, style) }
+            for item in items { write(item) }
+            emit(yaml_sequence_end_event_initialize)
         case .map(let pairs):
-            writeMapping(pairs.count) { emitter, index, write in
-                write(&emitter, pairs[index].key, pairs[index].value, nil)
+            beginMapping()
+            for pair in pairs {
+                write(pair.key)
+                write(pair.value)
             }
+            emit(yaml_mapping_end_event_initialize)
         case .fields(let entries):
-            writeMapping(entries.count) { emitter, index, write in
-                write(&emitter, .text(entries[index].key), entries[index].value, entries[index].isFlow)
+            beginMapping()
+            for entry in entries {
+                write(.text(entry.key))
+                wantsFlow = entry.isFlow
+                write(entry.value)
             }
+            emit(yaml_mapping_end_event_initialize)
         }
     }
 
-    private mutating func takeFlow(isEmpty: Bool) -> Bool {
+    private mutating func beginMapping() {
+        let style = takeFlow() ? YAML_FLOW_MAPPING_STYLE : YAML_BLOCK_MAPPING_STYLE
+        emit { yaml_mapping_start_event_initialize($0, nil, nil, 1, style) }
+    }
+
+    private mutating func takeFlow() -> Bool {
         defer { wantsFlow = false }
-        return flowLevel > 0 || wantsFlow || isEmpty
+        return wantsFlow
     }
 
-    private mutating func writeList(_ items: [YAMLOutput], _ around: Position) {
-        let outer = indent
-        defer { indent = outer }
-        if takeFlow(isEmpty: items.isEmpty) {
-            writeIndicator("[", isSpaceNeeded: true, isSpace: true)
-            increaseIndent(isFlow: true)
-            flowLevel += 1
-            for (index, item) in items.enumerated() {
-                if index > 0 { writeIndicator(",") }
-                if column > Self.width { writeIndent() }
-                write(item, Position())
-            }
-            flowLevel -= 1
-            indent = outer
-            writeIndicator("]")
-            return
-        }
-        // A list directly below a key stays at the key's own indentation.
-        if !(around.isInMapping && !isIndentation) || indent < 0 { increaseIndent(isFlow: false) }
-        for item in items {
-            writeIndent()
-            writeIndicator("-", isSpaceNeeded: true, isIndentation: true)
-            write(item, Position())
-        }
+    private func writeScalar(_ text: String, _ style: yaml_scalar_style_t) {
+        emit { yaml_scalar_event_initialize($0, nil, nil, text, Int32(text.utf8.count), 1, 1, style) }
     }
 
-    private typealias WritePair = (inout YAMLEmitter, _ key: YAMLOutput, _ value: YAMLOutput, _ isFlow: Bool?)
-        ->
-        Void
-
-    private mutating func writeMapping(_ count: Int, _ pair: (inout YAMLEmitter, Int, WritePair) -> Void) {
-        let outer = indent
-        defer { indent = outer }
-        let isFlow = takeFlow(isEmpty: count == 0)
-        if isFlow {
-            writeIndicator("{", isSpaceNeeded: true, isSpace: true)
-            increaseIndent(isFlow: true)
-            flowLevel += 1
-        } else {
-            increaseIndent(isFlow: false)
-        }
-        for index in 0..<count {
-            if isFlow {
-                if index > 0 { writeIndicator(",") }
-                if column > Self.width { writeIndent() }
-            } else {
-                writeIndent()
-            }
-            pair(&self, index) { emitter, key, value, flow in
-                emitter.writePair(key, value, flow, isFlow: isFlow)
-            }
-        }
-        if isFlow {
-            flowLevel -= 1
-            indent = outer
-            writeIndicator("}")
-        }
-    }
-
-    private mutating func writePair(_ key: YAMLOutput, _ value: YAMLOutput, _ wants: Bool?, isFlow: Bool) {
-        if key.isSimpleKey {
-            write(key, Position(isInMapping: true, isSimpleKey: true))
-            if let wants { wantsFlow = wants }
-            writeIndicator(":")
-        } else {
-            writeIndicator("?", isSpaceNeeded: true, isIndentation: !isFlow)
-            write(key, Position(isInMapping: true))
-            if let wants { wantsFlow = wants }
-            if !isFlow || column > Self.width { writeIndent() }
-            writeIndicator(":", isSpaceNeeded: true, isIndentation: !isFlow)
-        }
-        write(value, Position(isInMapping: true))
-    }
-}
-
-extension YAMLOutput {
-    /// Whether the value can be a key on the same line as its value: one line of at most 128 bytes.
-    fileprivate var isSimpleKey: Bool {
-        switch self {
-        case .text(let text): text.utf8.count <= 128 && !YAMLScalarAnalysis(text).isMultiline
-        case .null, .literal, .secret: true
-        case .list, .map, .fields: false
-        }
-    }
-}
-
-// Output.
-extension YAMLEmitter {
-    mutating func increaseIndent(isFlow: Bool) {
-        indent = indent < 0 ? (isFlow ? Self.step : 0) : indent + Self.step
-    }
-
-    mutating func writeIndent() {
-        let target = max(indent, 0)
-        if !isIndentation || column > target || (column == target && !isSpaced) { putBreak() }
-        while column < target { put(0x20) }
-        isSpaced = true
-        isIndentation = true
-    }
-
-    mutating func writeIndicator(
-        _ text: StaticString, isSpaceNeeded: Bool = false, isSpace: Bool = false,
-        isIndentation stays: Bool = false
-    ) {
-        if isSpaceNeeded && !isSpaced { put(0x20) }
-        text.withUTF8Buffer { bytes in
-            for byte in bytes { put(byte) }
-        }
-        isSpaced = isSpace
-        isIndentation = isIndentation && stays
-    }
-
-    /// Writes one byte; only the first byte of a character moves the column.
-    mutating func put(_ byte: UInt8) {
-        output.append(byte)
-        if byte & 0xC0 != 0x80 { column += 1 }
-    }
-
-    mutating func putBreak() {
-        output.append(0x0A)
-        column = 0
+    /// Creates an event and hands it to libyaml, which frees it. With valid UTF-8 and balanced events, that
+    /// fails only without memory.
+    private func emit(_ initialize: (UnsafeMutablePointer<yaml_event_t>?) -> Int32) {
+        var event: yaml_event_t = yaml_event_t()
+        let isWritten: Bool = initialize(&event) == 1 && yaml_emitter_emit(emitter, &event) == 1
+        precondition(isWritten, "libyaml is out of memory")
     }
 }
