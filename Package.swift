@@ -70,7 +70,8 @@ let systemLibraries: [Target] = [
 
 /// Modules that open no sockets.
 let valueModules: [Target] = [
-    module("AMBytes", ["CCrypto", "CCrypt", "CZlib"]),
+    module("AMSupport"),
+    module("AMBytes", ["AMSupport", "CCrypto", "CCrypt", "CZlib"]),
     module("AMMessages", ["AMBytes"]),
     module("AMText", ["CArguments", "CRE2"]),
     module("AMTemplate", ["AMText", "CPure"]),

@@ -18,7 +18,7 @@ all_targets=$(basename --multiple Tests/*Tests)
 # Prints the test target for a name in ONLY, such as AMCore, AMCoreTests or amtool.
 test_target() {
     case ${1,,} in
-    ammessages) echo AMBytesTests ;;
+    ammessages | amsupport) echo AMBytesTests ;;
     ammodel) echo AMCoreTests ;;
     amhttpclient) echo AMNetTests ;;
     amsystem) echo AMStoreTests AMServerTests ;;

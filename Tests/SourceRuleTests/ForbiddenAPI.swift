@@ -95,7 +95,7 @@ struct ForbiddenAPI: Sendable {
             name: "_read",
             instead:
                 "`unsafeAddress` or `get`, because Swift 6.3 may read freed memory (swiftlang/swift#89836)",
-            except: ["Sources/AMBytes/Indirect.swift"], isAllowedInTests: true
+            except: ["Sources/AMSupport/Indirect.swift"], isAllowedInTests: true
         ) { _ in true },
         ForbiddenAPI(
             name: "sleep", instead: "a clock that the test controls",

@@ -1,0 +1,1 @@
+../Precondition.swift
