@@ -2,6 +2,8 @@
 /// Source: Twilio, "TwiML for Programmable Voice", Say and Gather.
 package struct TwiML: Sendable {
     package static let contentType = "application/xml; charset=utf-8"
+    private static let inText: MarkupEscaper = MarkupEscaper([:], forbidden: "")
+    private static let inAttribute: MarkupEscaper = MarkupEscaper(["\"": "&quot;"], forbidden: "")
 
     package var text: String
     /// How many times the text is spoken.
@@ -16,7 +18,7 @@ package struct TwiML: Sendable {
 
     package var xml: String {
         let attributes = [("language", language), ("loop", times == 1 ? "" : "\(times)"), ("voice", voice)]
-        var verb = Self.element("Say", attributes, Self.escaped(text))
+        var verb = Self.element("Say", attributes, Self.inText.escape(text))
         if let action { verb = Self.element("Gather", [("action", action), ("numDigits", "1")], verb) }
         return #"<?xml version="1.0" encoding="UTF-8"?>"# + Self.element("Response", [], verb)
     }
@@ -24,24 +26,7 @@ package struct TwiML: Sendable {
     /// Attributes without a value are left out.
     private static func element(_ name: String, _ attributes: [(String, String)], _ content: String) -> String
     {
-        let written = attributes.filter { !$1.isEmpty }.map { " \($0)=\"\(escaped($1, isAttribute: true))\"" }
+        let written = attributes.filter { !$1.isEmpty }.map { " \($0)=\"\(inAttribute.escape($1))\"" }
         return "<\(name)\(written.joined())>\(content)</\(name)>"
-    }
-
-    /// Leaves out the characters that XML forbids. Source: XML 1.0 §2.2.
-    private static func escaped(_ text: String, isAttribute: Bool = false) -> String {
-        var out = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "&": out += "&amp;"
-            case "<": out += "&lt;"
-            case ">": out += "&gt;"
-            case "\"" where isAttribute: out += "&quot;"
-            case "\t", "\n", "\r": out.unicodeScalars.append(scalar)
-            case "\0"..."\u{1F}", "\u{FFFE}", "\u{FFFF}": break
-            default: out.unicodeScalars.append(scalar)
-            }
-        }
-        return out
     }
 }

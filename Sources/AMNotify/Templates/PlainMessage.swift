@@ -1,3 +1,4 @@
+internal import AMMessages
 internal import AMModel
 internal import AMText
 
@@ -50,23 +51,7 @@ struct PlainMessage {
     }
 
     /// The text for a field that expects HTML.
-    static func asHTML(_ text: String) -> String { "<pre>" + escapingHTML(text) + "</pre>" }
-
-    static func escapingHTML(_ text: String) -> String {
-        var out = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "&": out += "&amp;"
-            case "<": out += "&lt;"
-            case ">": out += "&gt;"
-            case "\"": out += "&#34;"
-            case "'": out += "&#39;"
-            case "\0": out += "\u{FFFD}"
-            default: out.unicodeScalars.append(scalar)
-            }
-        }
-        return out
-    }
+    static func asHTML(_ text: String) -> String { "<pre>" + MarkupEscaper.html.escape(text) + "</pre>" }
 
     private func append(_ heading: String, _ alerts: [NotifiedAlert], to lines: inout [String]) {
         guard !alerts.isEmpty else { return }

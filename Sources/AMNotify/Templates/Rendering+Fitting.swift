@@ -1,3 +1,4 @@
+internal import AMMessages
 internal import AMModel
 internal import AMTemplate
 internal import AMText
@@ -82,7 +83,7 @@ extension Rendering {
 
     /// The first version of a remark that takes at most a third of the limit when it is escaped.
     private func longest(of versions: [String], isHTML: Bool, fits: (String) -> Bool) -> String? {
-        versions.map { isHTML ? PlainMessage.escapingHTML($0) : markup.escape($0) }
+        versions.map { isHTML ? MarkupEscaper.html.escape($0) : markup.escape($0) }
             .first { fits(String(repeating: $0, count: 3)) }
     }
 

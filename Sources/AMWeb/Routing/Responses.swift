@@ -81,18 +81,5 @@ enum Responses {
         }
     }
 
-    static func escapeHTML(_ text: String) -> String {
-        var out = ""
-        for character in text.unicodeScalars {
-            switch character {
-            case "&": out += "&amp;"
-            case "<": out += "&lt;"
-            case ">": out += "&gt;"
-            case "\"": out += "&#34;"
-            case "'": out += "&#39;"
-            default: out.unicodeScalars.append(character)
-            }
-        }
-        return out
-    }
+    static func escapeHTML(_ text: String) -> String { MarkupEscaper.html.escape(text) }
 }

@@ -1,4 +1,5 @@
 import AMConfig
+import AMMessages
 import AMNotify
 import AMText
 
@@ -202,21 +203,9 @@ enum JUnit {
         return "\(milliseconds / 1000).\(rest)"
     }
 
-    /// Escapes a string for elements and attributes. Characters that XML does not allow are replaced.
-    private static func escaped(_ text: String) -> String {
-        var out = String.UnicodeScalarView()
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "&": out += "&amp;".unicodeScalars
-            case "<": out += "&lt;".unicodeScalars
-            case ">": out += "&gt;".unicodeScalars
-            case "\"": out += "&quot;".unicodeScalars
-            case "\n", "\t": out += "&#\(scalar.value);".unicodeScalars
-            default:
-                let isAllowed = scalar.value >= 0x20 && scalar.value != 0xFFFE && scalar.value != 0xFFFF
-                out.append(isAllowed ? scalar : "\u{FFFD}")
-            }
-        }
-        return String(out)
-    }
+    /// For elements and attributes.
+    private static let escaper: MarkupEscaper = MarkupEscaper(
+        ["\"": "&quot;", "\n": "&#10;", "\t": "&#9;", "\r": "\u{FFFD}"], forbidden: "\u{FFFD}")
+
+    private static func escaped(_ text: String) -> String { escaper.escape(text) }
 }
