@@ -114,7 +114,7 @@ extension Notification {
         let link: [UInt8] = Array(AckLink.path.utf8) + token
         func hasLink(_ text: String) -> Bool {
             let bytes: [UInt8] = text.utf8.filter { $0 != UInt8(ascii: "\\") }
-            return bytes.indices.contains { bytes[$0] == link[0] && bytes[$0...].starts(with: link) }
+            return bytes.contains(bytes: link)
         }
         return !hasLink(shown) && hasLink(whole)
     }

@@ -48,13 +48,8 @@ enum HTMLNames {
         if let known = attributes[String(name)] { return known }
         if name.utf8.starts(with: "on".utf8) { return .js }
         let bytes = Array(name.utf8)
-        for part in ["src", "uri", "url"] where contains(bytes, Array(part.utf8)) { return .url }
+        for part in ["src", "uri", "url"] where bytes.contains(bytes: Array(part.utf8)) { return .url }
         return .plain
-    }
-
-    private static func contains(_ bytes: [UInt8], _ part: [UInt8]) -> Bool {
-        guard bytes.count >= part.count else { return false }
-        return (0...bytes.count - part.count).contains { bytes[$0...].starts(with: part) }
     }
 
     private static let scriptTypes: Set<String> = {

@@ -1,3 +1,4 @@
+import AMBytes
 import AMText
 
 /// Encodes template values like Go's `encoding/json`.
@@ -97,21 +98,10 @@ package enum TemplateJSON {
         }
 
         /// Appends a list of bytes, which Go encodes as Base64.
-        /// Source: RFC 4648 §4.
         private mutating func appendBase64(_ list: TemplateList) {
-            let digits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-            var bytes: [UInt32] = []
-            for case .uint(let byte, _) in list.elements { bytes.append(UInt32(truncatingIfNeeded: byte)) }
-            out.append(UInt8(ascii: "\""))
-            for start in stride(from: 0, to: bytes.count, by: 3) {
-                let group = bytes[start...].prefix(3)
-                let bits = group.reduce(0) { $0 << 8 | $1 & 0xFF } << UInt32(24 - 8 * group.count)
-                for index in 0..<4 {
-                    let digit = digits[Int(bits >> UInt32(18 - 6 * index) & 63)]
-                    out.append(index <= group.count ? digit : UInt8(ascii: "="))
-                }
-            }
-            out.append(UInt8(ascii: "\""))
+            var bytes: [UInt8] = []
+            for case .uint(let byte, _) in list.elements { bytes.append(UInt8(truncatingIfNeeded: byte)) }
+            out += "\"\(Base64.standard.encode(bytes))\"".utf8
         }
     }
 }

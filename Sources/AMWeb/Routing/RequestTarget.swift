@@ -13,7 +13,7 @@ struct RequestTarget: Sendable {
     /// Nil if the target is invalid.
     init?(_ target: String) {
         var rest = target[...]
-        if !rest.hasPrefix("/"), let scheme = rest.range(of: "://") {
+        if !rest.hasPrefix("/"), let scheme = rest.firstRange(of: "://") {
             let authority = rest[scheme.upperBound...]
             rest = authority[(authority.firstIndex(of: "/") ?? authority.endIndex)...]
             if rest.isEmpty { rest = "/" }
@@ -64,18 +64,6 @@ struct RequestTarget: Sendable {
         }
         let joined = "/" + parts.joined(separator: "/")
         return decodedPath.hasSuffix("/") && joined != "/" ? joined + "/" : joined
-    }
-}
-
-extension Substring {
-    /// The range of the first occurrence of a string.
-    fileprivate func range(of text: String) -> Range<Index>? {
-        var start = startIndex
-        while start < endIndex {
-            if self[start...].hasPrefix(text) { return start..<index(start, offsetBy: text.count) }
-            start = index(after: start)
-        }
-        return nil
     }
 }
 
