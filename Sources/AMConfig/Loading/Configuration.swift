@@ -23,10 +23,10 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let statusWarnings: [String]
     /// The tracing settings, or nil if tracing is off.
     @Indirect package private(set) var tracing: TracingSettings?
-    /// The values of the secret settings.
-    package let secrets: [Secret]
-    /// All that `printed` masks. Besides `secrets`, these are variables, and the values of fields, headers
-    /// and URL parameters with the name of a secret. Some are too short to be searched for.
+    /// The values of the settings that are declared as secret. To hide secrets, use `maskedValues`.
+    package let declaredSecrets: [Secret]
+    /// All that `printed` masks. Besides `declaredSecrets`, these are variables, and the values of fields,
+    /// headers and URL parameters with the name of a secret. Some are too short to be searched for.
     package let maskedValues: LazyValue<[Secret]>
     /// The parsed file with its source locations, which `review` needs to report problems.
     @Indirect var written: WrittenConfiguration

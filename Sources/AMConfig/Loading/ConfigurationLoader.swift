@@ -142,7 +142,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             source: sources.content, warnings: decoding.warnings + unused.map(\.logLine),
             statusWarnings: unused.map(\.sentence),
             tracing: document.tracing.endpoint.isEmpty ? nil : document.tracing,
-            secrets: decoding.secrets,
+            declaredSecrets: decoding.secrets,
             maskedValues: LazyValue { [document, declared = decoding.secrets] in
                 var mask: PrintMask = PrintMask(variables)
                 eachPart(of: document) { _ = mask.masked($0, in: $1) }

@@ -1,20 +1,28 @@
-/// The way from the top of a configuration to the values that may be secrets. Routes, matchers and names are
-/// not among them, because amtool reads those back from the status.
+/// The way from the top of a configuration to the values that may be secrets. Only the keys that are listed
+/// here are public, so a new section is masked until somebody decides otherwise.
 enum SecretScope: Hashable, Sendable {
     case document
     /// `receivers`, or one of its entries.
     case receivers
-    /// Anywhere in an integration, `global`, `tracing` or `event_recorder`.
+    /// Anywhere below a key that is not public, such as in an integration or in `global`.
     case confidential
+
+    /// Routes, matchers and names must be public, because amtool reads them back from the status.
+    private static let publicSections: Set<String> = [
+        "route", "inhibit_rules", "templates", "mute_time_intervals", "time_intervals", "silence_policy",
+        "heartbeats", "inbound_webhooks",
+    ]
+    private static let publicReceiverKeys: Set<String> = [
+        "name", "labels", "user", "on_call", "announce", "remind_before", "notify_changes", "escalate",
+    ]
 
     /// The scope of a key's value, or nil if it has no secrets.
     func below(_ key: String) -> SecretScope? {
-        switch (self, key) {
-        case (.document, "receivers"): .receivers
-        case (.document, "global"), (.document, "tracing"), (.document, "event_recorder"): .confidential
-        case (.document, _): nil
-        case (.receivers, _): key.hasSuffix("_configs") ? .confidential : nil
-        case (.confidential, _): .confidential
+        switch self {
+        case .document where key == "receivers": .receivers
+        case .document: Self.publicSections.contains(key) ? nil : .confidential
+        case .receivers: Self.publicReceiverKeys.contains(key) ? nil : .confidential
+        case .confidential: .confidential
         }
     }
 }

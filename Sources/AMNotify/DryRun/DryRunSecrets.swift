@@ -15,7 +15,7 @@ package struct DryRunSecrets: Sendable {
     }
 
     package init<Built>(of configuration: Configuration<Built>) {
-        self.init(configuration.secrets, masked: configuration.maskedValues.value)
+        self.init(configuration.declaredSecrets, masked: configuration.maskedValues.value)
     }
 
     /// A copy with the secrets that an attempt has read or rendered.

@@ -59,6 +59,35 @@ struct PrintMaskTests {
         }
     }
 
+    @Test func `a key that nobody has declared public is masked`() {
+        let key = YAMLOutput.Pair(key: .text("api_key"), value: .text("7654321"))
+        for scope in [SecretScope.document, .receivers] {
+            var mask = PrintMask(ConfidentialVariables())
+            let masked = mask.masked(.fields([.init(key: "new_section", value: .map([key]))]), in: scope)
+            #expect(YAMLEmitter.text(of: masked) == "new_section:\n  api_key: <secret>\n")
+        }
+    }
+
+    @Test func `a variable in a public section is no secret`() throws {
+        let main = """
+            route: {receiver: '${X}'}
+            inhibit_rules: [{equal: ['${X}']}]
+            templates: ['${X}']
+            mute_time_intervals: [{name: '${X}'}]
+            time_intervals: [{name: 'a${X}'}]
+            heartbeats: [{name: '${X}', timeout: 5m}]
+            inbound_webhooks: [{name: '${X}', labels: {alertname: a}}]
+            receivers:
+            - {name: '${X}', user: '${X}', labels: {a: '${X}'}, webhook_configs: [{url: 'http://127.0.0.1/'}]}
+            - name: rota
+              on_call: [{participants: ['${X}']}]
+              announce: ['${X}']
+              escalate: [{receiver: '${X}', after: 5m}]
+            """
+        let loaded = try TeamFiles(main: main, variables: ["X": "production"]).load()
+        #expect(loaded.maskedValues.value == loaded.declaredSecrets)
+    }
+
     @Test func `a short variable hides no other text`() throws {
         let original = try Self.load(Self.hook + "form: {a: 'v${X} of 1', b: v1}}]", "1").original
         #expect(original.contains("a: v<secret> of 1\n") && original.contains("b: v1\n"))
