@@ -60,8 +60,9 @@ package struct TextFailure: Error, Sendable, Equatable {
     package var text: String
     /// Whether the operation timed out, so that a retry may succeed.
     package var isTimeout: Bool
-    package init(_ text: String, isTimeout: Bool = false) {
-        self.text = text
-        self.isTimeout = isTimeout
+    /// Whether a file does not exist, rather than being unreadable.
+    package var isMissing: Bool
+    package init(_ text: String, isTimeout: Bool = false, isMissing: Bool = false) {
+        (self.text, self.isTimeout, self.isMissing) = (text, isTimeout, isMissing)
     }
 }

@@ -98,7 +98,8 @@ package enum SystemFile {
 
     /// The current `errno` with the text that Go gives it.
     private static func failure(_ operation: String, _ path: String) -> FileAccess.Failure {
-        let reason = SystemError.text(errno)
-        return FileAccess.Failure("\(operation) \(path): \(reason)")
+        let code: Int32 = errno
+        let text: String = "\(operation) \(path): \(SystemError.text(code))"
+        return FileAccess.Failure(text, isMissing: code == ENOENT)
     }
 }

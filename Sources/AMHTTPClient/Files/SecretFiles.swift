@@ -12,6 +12,8 @@ package final class SecretFiles: Sendable {
         package var text: String
         /// Whether the read timed out. A later read may succeed.
         package var isLate = false
+        /// Whether there is no such file.
+        package var isMissing: Bool = false
 
         static func late(_ path: String) -> Unreadable {
             Unreadable(text: "read \(path): i/o timeout", isLate: true)
@@ -69,7 +71,8 @@ package final class SecretFiles: Sendable {
     }
 
     private static func failure(_ verb: String, _ path: String) -> Content {
-        let reason = SystemError.text(errno)
-        return .failure(Unreadable(text: "\(verb) \(path): \(reason)"))
+        let code: Int32 = errno
+        let text: String = "\(verb) \(path): \(SystemError.text(code))"
+        return .failure(Unreadable(text: text, isMissing: code == ENOENT))
     }
 }

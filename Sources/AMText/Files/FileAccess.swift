@@ -5,10 +5,12 @@ package struct FileAccess: Sendable {
     package struct Failure: Error, Sendable, Equatable {
         /// Go's error message, `open PATH: no such file or directory`, `syntax error in pattern`.
         package let text: String
-        package init(_ text: String) { self.text = text }
-
         /// Whether there is no such file, rather than one that cannot be read.
-        package var isMissing: Bool { text.hasSuffix(": no such file or directory") }
+        package let isMissing: Bool
+
+        package init(_ text: String, isMissing: Bool = false) {
+            (self.text, self.isMissing) = (text, isMissing)
+        }
     }
 
     package let read: @Sendable (_ path: String) throws(Failure) -> [UInt8]

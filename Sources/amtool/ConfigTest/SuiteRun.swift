@@ -133,7 +133,7 @@ struct SuiteRun: Sendable {
                 do throws(FileAccess.Failure) {
                     return .success(try lenient.read(path))
                 } catch {
-                    return .failure(TextFailure(error.text))
+                    return .failure(TextFailure(error.text, isMissing: error.isMissing))
                 }
             })
     }

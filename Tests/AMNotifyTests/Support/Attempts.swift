@@ -96,7 +96,7 @@ final class Attempts: Sendable {
             readFile: { [self] path in
                 if path == "/forbidden" { return .failure(TextFailure("open \(path): permission denied")) }
                 return files[path].map { .success(Array($0.utf8)) }
-                    ?? .failure(TextFailure("open \(path): no such file or directory"))
+                    ?? .failure(TextFailure("open \(path): no such file or directory", isMissing: true))
             },
             externalURL: "http://am", userAgent: "Alertmanager/1", millisecondsLeft: { _ in 9_000 },
             log: { [self] line in state.withLock { $0.lines.append(line) } },

@@ -50,7 +50,7 @@ struct AWSProfile: Sendable {
             case .success(let bytes): contents[path] = bytes
             case .failure(let failure):
                 if failure.isTimeout { throw DeliveryFailure(failure.text, mayRetry: true) }
-                if !FileAccess.Failure(failure.text).isMissing { readErrors.append(failure.text) }
+                if !failure.isMissing { readErrors.append(failure.text) }
             }
         }
         self.init(named: name, variable: variable) { contents[$0] }
