@@ -1,6 +1,6 @@
 internal import AMText
 
-/// One profile in the configuration files of the AWS tools.
+/// One profile in the configuration files of the AWS tools, and the credentials that it chooses.
 /// Source: AWS, "Shared config and credentials files".
 struct AWSProfile: Sendable {
     /// A role that a profile assumes.
@@ -32,9 +32,6 @@ struct AWSProfile: Sendable {
     /// An error message if no file has the profile that was asked for, or its `source_profile`. Otherwise nil.
     private(set) var absence: String?
 
-    /// The maximum number of lines of one file.
-    private static let maxLines = 10_000
-
     /// Files that cannot be read count as empty.
     /// - Parameter name: The profile's name. If empty, `AWS_PROFILE`, `AWS_DEFAULT_PROFILE` or `default` is used.
     /// - Throws: A retryable error if reading a file times out. Continuing could sign with the wrong
@@ -45,7 +42,7 @@ struct AWSProfile: Sendable {
         let variable: (String) -> String? = { [home] in $0 == "HOME" ? home : context.machine.variable($0) }
         var contents: [String: [UInt8]] = [:]
         var readErrors: [String] = []
-        for (path, _) in Self.files(variable) {
+        for path in AWSProfileFile.all(variable).map(\.path) {
             switch await context.readFile(path) {
             case .success(let bytes): contents[path] = bytes
             case .failure(let failure):
@@ -61,13 +58,12 @@ struct AWSProfile: Sendable {
     init(named name: String, variable: (String) -> String?, read: (String) -> [UInt8]?) {
         let names: [String] = [name] + ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].compactMap(variable)
         self.name = names.first { !$0.isEmpty } ?? "default"
-        let texts: [(String, Bool)] = Self.files(variable).compactMap { path, isConfig in
-            read(path).map { (String(decoding: $0, as: UTF8.self), isConfig) }
+        let files: [AWSProfileFile] = AWSProfileFile.all(variable)
+        let texts: [(AWSProfileFile, String)] = files.compactMap { file in
+            read(file.path).map { (file, String(decoding: $0, as: UTF8.self)) }
         }
         func values(of name: String) -> [String: String]? {
-            let found: [[String: String]] = texts.compactMap {
-                Self.values(of: name, in: $0.0, isConfig: $0.1)
-            }
+            let found: [[String: String]] = texts.compactMap { file, text in file.values(of: name, in: text) }
             return found.isEmpty ? nil : found.reduce([:]) { $0.merging($1) { $1 } }
         }
         let own: [String: String]? = values(of: self.name)
@@ -76,24 +72,12 @@ struct AWSProfile: Sendable {
         // As in the SDK, the profile of `AWS_DEFAULT_PROFILE` may be missing, like `default`.
         let isRequired: Bool = !name.isEmpty || variable("AWS_PROFILE")?.isEmpty == false
         let missing: String? = own == nil && isRequired ? self.name : source == nil ? sourceName : nil
-        let paths: String = Self.files(variable).map(\.path).joined(separator: " or ")
+        let paths: String = files.map(\.path).joined(separator: " or ")
         self.values = own ?? [:]
         self.source = source ?? [:]
         absence = missing.map {
             "the AWS profile \(Quote.quote($0)) was not found" + (paths.isEmpty ? "" : " in \(paths)")
         }
-    }
-
-    /// The configuration file, then the credentials file.
-    private static func files(_ variable: (String) -> String?) -> [(path: String, isConfig: Bool)] {
-        let home = variable("HOME") ?? ""
-        var files: [(path: String, isConfig: Bool)] = []
-        for (key, name) in [("AWS_CONFIG_FILE", "config"), ("AWS_SHARED_CREDENTIALS_FILE", "credentials")] {
-            let given = variable(key) ?? ""
-            if given.isEmpty && home.isEmpty { continue }
-            files.append((given.isEmpty ? "\(home)/.aws/\(name)" : given, name == "config"))
-        }
-        return files
     }
 
     /// An error message if the profile has only a kind of credentials that AMServer does not support, such as
@@ -150,42 +134,5 @@ struct AWSProfile: Sendable {
         else { return nil }
         return AWSKeys(
             accessKey: access, secretKey: secret, sessionToken: values["aws_session_token"] ?? "")
-    }
-
-    /// Returns a profile's settings, or nil if the file lacks it. Their heading is `[name]` in the credentials
-    /// file, and `[profile name]` in the configuration file.
-    private static func values(of name: String, in text: String, isConfig: Bool) -> [String: String]? {
-        let headings = isConfig ? ["profile \(name)", name == "default" ? name : ""] : [name]
-        var values: [String: String]?
-        var isInside = false
-        for line in text.split(whereSeparator: \.isNewline).prefix(maxLines) {
-            let line = String(line).trimmingWhiteSpace()
-            if line.isEmpty || line.hasPrefix("#") || line.hasPrefix(";") { continue }
-            if line.hasPrefix("[") {
-                let heading = line.dropFirst().prefix { $0 != "]" }
-                let normalized = heading.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-                isInside = !normalized.isEmpty && headings.contains(normalized)
-                if isInside && values == nil { values = [:] }
-                continue
-            }
-            guard isInside, let separator = line.firstIndex(where: { $0 == "=" || $0 == ":" }) else {
-                continue
-            }
-            let key = String(line[..<separator]).trimmingWhiteSpace().lowercased()
-            values?[key] = value(line[line.index(after: separator)...])
-        }
-        return values
-    }
-
-    /// Returns a value without its comment and its surrounding quotes. A comment follows a space or a tab.
-    /// Source: aws-sdk-go-v2 internal/ini/strings.go.
-    private static func value(_ text: Substring) -> String {
-        let comment: String.Index? = [" #", " ;", "\t#", "\t;"].compactMap {
-            text.firstRange(of: $0)?.lowerBound
-        }.min()
-        let value: String = String(text[..<(comment ?? text.endIndex)]).trimmingWhiteSpace()
-        let isQuoted: Bool =
-            value.count > 1 && value.first == value.last && (value.first == "\"" || value.first == "'")
-        return isQuoted ? String(value.dropFirst().dropLast()) : value
     }
 }
