@@ -39,6 +39,8 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     package var text: String
     package var mayRetry: Bool
     package var reason: FailureReason
+    /// Whether a template failed. `reason` mostly does not say so, because it follows Alertmanager's metrics.
+    var isFromTemplate: Bool
     /// Whether some recipients got the notification despite the failure.
     package var hasReachedSome = false
     /// Whether the service may have carried out a request that must not be repeated. `timeout` then causes no retry.
@@ -48,7 +50,10 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     /// The length, in Unicode scalars, to which `text` is truncated after redaction. Nil means no limit.
     var maxTextLength: Int?
 
-    package init(_ text: String, mayRetry: Bool, reason: FailureReason = .other) {
+    package init(
+        _ text: String, mayRetry: Bool, reason: FailureReason = .other, isFromTemplate: Bool = false
+    ) {
+        self.isFromTemplate = isFromTemplate || reason == .templateError
         self.text = text
         self.mayRetry = mayRetry
         self.reason = reason

@@ -21,6 +21,8 @@ package enum DeliveryAttempt {
         package var unreached: String?
         /// Whether some recipients have the notification although the attempt failed.
         package var hasReachedSome = false
+        /// Whether the attempt failed because a template did.
+        var isTemplateFailure: Bool = false
         /// How to query the notification's delivery status, or nil if the service does not report one.
         @Indirect package var statusRequest: StatusRequest? = nil
 
@@ -160,6 +162,7 @@ final class ObservedAttempt: Sendable {
         let wait = response.retryAfter > .zero ? response.retryAfter : failure.retryAfter
         var ending = DeliveryAttempt.Ending(result: result, retryAfter: wait)
         ending.hasReachedSome = failure.hasReachedSome
+        ending.isTemplateFailure = failure.isFromTemplate
         return ending
     }
 }

@@ -23,7 +23,7 @@ extension LoadedConfiguration {
             // The dry run's made-up files and responses can cause failures that a real attempt would not
             // have. So report a failure only if it is a template error, or if no made-up file or response was
             // used.
-            if text.contains("template") || !seen.hasMadeUpFile && dryRun.count == 0 { return text }
+            if ending.isTemplateFailure || !seen.hasMadeUpFile && dryRun.count == 0 { return text }
             if !seen.hasMadeUpFile { break }
         }
         return nil

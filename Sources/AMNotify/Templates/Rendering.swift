@@ -62,7 +62,7 @@ package struct Rendering: Sendable {
             return try compiled.render(
                 .pointer(data), at: notification.flushedAt, attachment: MarkupScope(markup))
         } catch {
-            throw DeliveryFailure(error.message, mayRetry: false)
+            throw DeliveryFailure(error.message, mayRetry: false, isFromTemplate: true)
         }
     }
 }

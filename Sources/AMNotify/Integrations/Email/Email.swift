@@ -196,7 +196,8 @@ package struct Email: Integration {
         } catch {
             failure = DeliveryFailure(
                 error.text, mayRetry: error.mayRetry,
-                reason: error.isTimeout ? .contextDeadlineExceeded : .other)
+                reason: error.isTimeout ? .contextDeadlineExceeded : .other,
+                isFromTemplate: error.isFromTemplate)
         }
         return Session(
             accepted: conversation.accepted, refused: conversation.refused, failure: failure,
@@ -371,7 +372,7 @@ extension Email {
         do throws(DeliveryFailure) {
             return .success(try rendering.text(template))
         } catch {
-            return .failure(.init(text: "\(step): \(error.text)", mayRetry: false))
+            return .failure(.init(text: "\(step): \(error.text)", mayRetry: false, isFromTemplate: true))
         }
     }
 

@@ -13,6 +13,7 @@ struct MailConversation {
         var text: String
         var mayRetry: Bool
         var isTimeout = false
+        var isFromTemplate: Bool = false
     }
 
     /// The email to send. If a part could not be rendered or parsed, it holds the error, which is thrown when

@@ -84,7 +84,8 @@ package struct SNS: Integration {
             return try rendering.text(template)
         } catch {
             throw DeliveryFailure(
-                "execute '\(name)' template: \(error.text)", mayRetry: true, reason: .clientError)
+                "execute '\(name)' template: \(error.text)", mayRetry: true, reason: .clientError,
+                isFromTemplate: true)
         }
     }
 
