@@ -23,6 +23,9 @@ public struct ClientError: Error, Sendable, Hashable, CustomStringConvertible {
     public let description: String
     /// Whether the calling task was cancelled, so that a retry is pointless. The server may have got the request.
     public internal(set) var isCancelled: Bool = false
+    /// Whether the server lacks the route of the request, as Alertmanager lacks those of AMServer's own API.
+    /// False for the 404 of an unknown page or schedule.
+    package internal(set) var isMissingRoute: Bool = false
 
     /// Creates an error, which a transport may throw. The description is by default the message.
     public init(_ kind: Kind, _ message: String, description: String? = nil) {
@@ -47,7 +50,7 @@ extension ClientError {
     /// The same error with another description.
     func described(as description: String) -> ClientError {
         var error: ClientError = ClientError(kind, message, description: description)
-        error.isCancelled = isCancelled
+        (error.isCancelled, error.isMissingRoute) = (isCancelled, isMissingRoute)
         return error
     }
 }

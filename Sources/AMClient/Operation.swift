@@ -57,7 +57,14 @@ struct Operation {
                 "a redirect to \(url) turned the \(method) into a GET: use the server's new URL, or sign in"
             throw ClientError(.setup, message, description: "[\(method) \(path)] \(name): \(message)")
         }
-        guard isSuccess else { throw responseError(status: response.status, body: response.body) }
+        guard isSuccess else {
+            let json: JSONValue? = try? JSONValue(parsing: response.body)
+            var error: ClientError = responseError(status: response.status, body: response.body, json)
+            // AMServer's own endpoints explain a 404 in a JSON string. Routers and proxies send other bodies.
+            let isUnexplained: Bool = response.status == 404 && json?.string == nil
+            error.isMissingRoute = isOwn && (isUnexplained || response.status == 405)
+            throw error
+        }
         if let failure = response.bodyFailure { throw ClientError(failure) }
         if Self.isHTML(response.body) {
             throw ClientError(
@@ -75,9 +82,8 @@ struct Operation {
     }
 
     /// Converts an error response into an error in the format of Alertmanager's client.
-    private func responseError(status: Int, body: [UInt8]) -> ClientError {
+    private func responseError(status: Int, body: [UInt8], _ json: JSONValue?) -> ClientError {
         // The server sends a JSON string or an object with a message. Any other body is used as it is.
-        let json: JSONValue? = try? JSONValue(parsing: body)
         let reason: String? = json?.string ?? json?["message"]?.string
         let message = reason ?? GoUTF8.string(body)
         guard documented.contains(status) else {

@@ -26,7 +26,7 @@ extension Tool {
             if all.isEmpty { warn("Warning: the configuration has no heartbeats.") }
         } catch {
             switch error.kind {
-            case .refused(status: 404) where !error.message.hasPrefix("no heartbeat"):
+            case _ where error.isMissingRoute:
                 throw ToolError(
                     "this needs AMServer's heartbeats, which the server at this URL does not have")
             case .refused(status: 404), .refused(status: 503): throw ToolError(error.message)

@@ -90,7 +90,7 @@ extension Tool {
                 schedules = try await client.onCall(from: APITime(start), to: APITime(end))
             } catch {
                 // Alertmanager has no schedules. The request for the history reports that it has no history.
-                if error.kind == .refused(status: 404) { break }
+                if error.isMissingRoute { break }
                 throw ToolError(error.description)
             }
             let found: [ScheduleFilter.Shift] = schedules.flatMap { schedule in

@@ -134,7 +134,8 @@ extension Tool {
             } while query.cursor != nil
         } catch {
             switch error.kind {
-            case .refused(404): throw ToolError("the server has no history: only AMServer keeps one")
+            case _ where error.isMissingRoute:
+                throw ToolError("the server has no history: only AMServer keeps one")
             case .refused(400), .refused(503): throw ToolError(error.message)
             default: throw ToolError(error.description)
             }

@@ -20,11 +20,11 @@ extension Tool {
         do throws(ClientError) {
             write(try await client.inboundURL(options.argument) + "\n")
         } catch {
-            guard error.kind == .refused(status: 404) else { throw ToolError(error.description) }
-            throw ToolError(
-                error.message.hasPrefix("404")
-                    ? "this needs AMServer's inbound webhooks, which the server at this URL does not have"
-                    : error.message)
+            guard !error.isMissingRoute else {
+                throw ToolError(
+                    "this needs AMServer's inbound webhooks, which the server at this URL does not have")
+            }
+            throw ToolError(error.kind == .refused(status: 404) ? error.message : error.description)
         }
     }
 }

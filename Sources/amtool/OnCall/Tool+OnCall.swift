@@ -34,7 +34,7 @@ extension Tool {
         do throws(ClientError) {
             return try await client.onCall(from: start, to: end)
         } catch {
-            guard error.kind == .refused(status: 404) else { throw ToolError(error.description) }
+            guard error.isMissingRoute else { throw ToolError(error.description) }
             throw ToolError("this needs AMServer's on-call API, which the server at this URL does not have")
         }
     }

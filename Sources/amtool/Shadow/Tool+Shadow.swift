@@ -22,7 +22,9 @@ extension Tool {
         do throws(ClientError) {
             shadow = try await client.shadow()
         } catch {
-            guard error.kind == .refused(status: 404) else { throw ToolError(error.description, code: 2) }
+            guard error.isMissingRoute || error.kind == .refused(status: 404) else {
+                throw ToolError(error.description, code: 2)
+            }
             throw ToolError(
                 "the server at this URL is not a shadow: give the URL of an AMServer that runs with --shadow",
                 code: 2)
