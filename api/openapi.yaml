@@ -2115,6 +2115,7 @@ components:
       properties:
         kind: {type: string, enum: [only-theirs, only-ours, other-alerts, would-fail]}
         cause: {type: string, description: The name of one of `causes`.}
+        mutedBy: {type: string, enum: [interval, inhibition, silence], description: What has muted the alert in the shadow.}
         time: {$ref: "#/components/schemas/Time"}
         receiver: {type: string}
         integration: {type: string, description: "Such as `slack[0]`."}

@@ -24,6 +24,8 @@ public struct APIShadow: Sendable, Hashable {
         public var alert = ""
         /// The fingerprint of that alert.
         public var fingerprint = ""
+        /// `interval`, `inhibition` or `silence` if the shadow has muted that alert. Otherwise empty.
+        public var mutedBy: String = ""
     }
 
     /// The counts of compared notifications for one receiver.
@@ -166,6 +168,7 @@ extension APIShadow.Difference {
         (integration, groupKey) = (try json.text("integration"), try json.text("groupKey"))
         (reason, cause) = (try json.text("reason"), try json.text("cause"))
         (alert, fingerprint) = (try json.text("alert"), try json.text("fingerprint"))
+        mutedBy = try json.text("mutedBy")
     }
 
     fileprivate var json: JSONObject {
@@ -177,6 +180,7 @@ extension APIShadow.Difference {
         out.text("groupKey", groupKey)
         out.text("reason", reason)
         out.textIfAny("cause", cause)
+        out.textIfAny("mutedBy", mutedBy)
         out.textIfAny("alert", alert)
         out.textIfAny("fingerprint", fingerprint)
         return out

@@ -49,6 +49,24 @@ import Testing
         #expect(ShadowResultCodec.decode(try JSONValue(parsing: ShadowResultCodec.encode(result))) == result)
     }
 
+    @Test(arguments: [
+        (ShadowDifference.Muter.interval, "muted by night"), (.inhibition, "inhibited by {}"),
+        (.silence, "only theirs has this alert: silenced by 1 of a"),
+    ])
+    func `what has muted an alert is stored, or taken from an earlier release's words`(
+        muter: ShadowDifference.Muter, words: String
+    ) throws {
+        var (result, muted) = (ShadowResult(since: .epoch), difference(.onlyTheirs, .muted))
+        muted.mutedBy = muter
+        result.add(muted)
+        let written = try JSONValue(parsing: ShadowResultCodec.encode(result))
+        #expect(ShadowResultCodec.decode(written)?.differences == [muted])
+        // The previous release rejects a row with another number of strings.
+        #expect(written["differences"]?[0]?.array?.compactMap(\.string).count == 7)
+        let earlier = ShadowResultCodec.decode(try json(Self.text.replacing("why", with: words)))
+        #expect(earlier?.differences.map(\.mutedBy) == [muter] && earlier?.apart.map(\.mutedBy) == [nil])
+    }
+
     @Test func `the differences of format 1 have an unknown cause`() throws {
         func read(same: Int, total: Int, _ rows: String) throws -> ShadowResult? {
             let text = """

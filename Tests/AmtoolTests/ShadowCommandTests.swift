@@ -19,6 +19,7 @@ struct ShadowCommandTests {
         #"""
         {"kind":"only-theirs","time":"2025-12-02T03:12:00.000Z","receiver":"db","integration":"pagerduty[0]",\#
         "groupKey":"{}/{team=\"db\"}:{}","reason":"muted by night","cause":"\#(cause)",\#
+        "mutedBy":"interval",\#
         "alert":"{alertname=\"DiskFull\"}","fingerprint":"00000000000000ab"}
         """#
     }
@@ -55,10 +56,10 @@ struct ShadowCommandTests {
 
     /// The exit code for differences of the receiver `db`, each about another alert.
     private static func code(
-        _ cause: String, count: Int, theirs: Int = 1000, ours: Int = 998, reason: String = "muted by"
+        _ cause: String, count: Int, theirs: Int = 1000, ours: Int = 998, mutedBy: String = "interval"
     ) async -> Int {
         let listed = (0..<count).map {
-            difference(cause).replacing("00ab", with: "00a\($0)").replacing("muted by", with: reason)
+            difference(cause).replacing("00ab", with: "00a\($0)").replacing("interval", with: mutedBy)
         }
         let causes = #"{"name":"\#(cause)","heading":"H","count":\#(count),"apart":false}"#
         let body = result(listed.joined(separator: ","), causes: causes, count: count)
@@ -73,10 +74,14 @@ struct ShadowCommandTests {
         #expect(await Self.code(cause, count: 1) == 1)
     }
 
-    @Test(arguments: ["inhibited by", "silenced by"])
-    func `what may be a mistake of Alertmanager fails a trial the second time`(reason: String) async {
-        #expect(await Self.code("muted", count: 1, theirs: 3, ours: 2, reason: reason) == 0)
-        #expect(await Self.code("muted", count: 2, reason: reason) == 1)
+    @Test(arguments: ["inhibition", "silence"])
+    func `what may be a mistake of Alertmanager fails a trial the second time`(muter: String) async {
+        #expect(await Self.code("muted", count: 1, theirs: 3, ours: 2, mutedBy: muter) == 0)
+        #expect(await Self.code("muted", count: 2, mutedBy: muter) == 1)
+    }
+
+    @Test func `a mute of an unknown kind fails a trial the first time`() async {
+        #expect(await Self.code("muted", count: 1, theirs: 3, ours: 2, mutedBy: "") == 1)
     }
 
     @Test func `other differences fail a trial only by the totals of their receiver`() async {

@@ -26,10 +26,20 @@ struct DifferenceExplainer {
         let isTheirs = notification.side == .peers
         let (cause, text) = isTheirs ? whyNotSent : whySent
         let more = count > 1 ? " (and \(count - 1) more)" : ""
-        return notification.difference(
+        var difference: ShadowDifference = notification.difference(
             hasPartner ? .otherAlerts : isTheirs ? .onlyTheirs : .onlyOurs, cause,
             hasPartner ? "only \(isTheirs ? "theirs" : "ours") has this alert\(more): \(text)" : text,
             alert: known.alert(hash, tables))
+        if cause == .muted { difference.mutedBy = muter }
+        return difference
+    }
+
+    private var muter: ShadowDifference.Muter {
+        switch known.standing(of: hash, for: notification.key, at: notification.time, tables, now: now) {
+        case .inhibited: .inhibition
+        case .silenced: .silence
+        default: .interval
+        }
     }
 
     private var whySent: Finding {

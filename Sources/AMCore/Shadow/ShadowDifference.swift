@@ -47,6 +47,11 @@ package struct ShadowDifference: Sendable, Equatable {
         }
     }
 
+    /// What has muted an alert in the shadow.
+    package enum Muter: String, Sendable {
+        case interval, inhibition, silence
+    }
+
     /// An alert that the other side has not reported.
     package struct Alert: Sendable, Equatable {
         package let fingerprint: Fingerprint
@@ -69,6 +74,8 @@ package struct ShadowDifference: Sendable, Equatable {
     package let reason: String
     /// Nil if the shadow knows only its hash.
     package let alert: Alert?
+    /// Nil unless the shadow has muted the alert.
+    package var mutedBy: Muter?
 
     package init(
         _ kind: Kind, _ cause: Cause, at time: Timestamp, receiver: String, integration: String,

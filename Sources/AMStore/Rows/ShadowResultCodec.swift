@@ -40,7 +40,9 @@ enum ShadowResultCodec {
             one.cause.rawValue,
         ]
         let alert = one.alert.map { [$0.fingerprint.description, $0.labels] } ?? []
-        return .array((texts + alert).map(JSONValue.string))
+        // Earlier releases count a row's strings and skip its other values, so an addition is an object.
+        let muter: [JSONValue] = one.mutedBy.map { [.object([("mutedBy", .string($0.rawValue))])] } ?? []
+        return .array((texts + alert).map(JSONValue.string) + muter)
     }
 
     static func decode(_ json: JSONValue) -> ShadowResult? {
@@ -51,7 +53,9 @@ enum ShadowResultCodec {
         var result = ShadowResult(since: since)
         result.same = same
         for row in rows {
-            guard let one = (row.array?.compactMap(\.string)).flatMap(difference) else { return nil }
+            guard var one = (row.array?.compactMap(\.string)).flatMap(difference) else { return nil }
+            let muter: String? = row.array?.last?["mutedBy"]?.string
+            one.mutedBy = muter.flatMap { ShadowDifference.Muter(rawValue: $0) } ?? earlierMuter(of: one)
             result.add(one)
         }
         for kind in ShadowDifference.Kind.allCases {
@@ -101,6 +105,14 @@ enum ShadowResultCodec {
             kind, cause, at: time, receiver: texts[2], integration: texts[3], groupKey: texts[4],
             reason: texts[5],
             alert: alert)
+    }
+
+    /// Releases before 0.17.0 stored what has muted an alert only in these words.
+    private static func earlierMuter(of one: ShadowDifference) -> ShadowDifference.Muter? {
+        let words: [(String, ShadowDifference.Muter)] = [
+            ("muted by ", .interval), ("inhibited by ", .inhibition), ("silenced by ", .silence),
+        ]
+        return one.cause == .muted ? words.first { one.reason.contains($0.0) }?.1 : nil
     }
 
     private static func moment(_ text: String) -> Timestamp? { try? Timestamp.parseAPI(text).moment }

@@ -65,6 +65,7 @@ enum ShadowEndpoint {
         out.text("groupKey", difference.groupKey)
         out.text("reason", difference.reason)
         out.text("cause", difference.cause.rawValue)
+        if let muter = difference.mutedBy { out.text("mutedBy", muter.rawValue) }
         if let alert = difference.alert {
             out.text("alert", alert.labels)
             out.text("fingerprint", alert.fingerprint.description)

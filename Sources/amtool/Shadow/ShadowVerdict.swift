@@ -22,10 +22,9 @@ struct ShadowVerdict {
         let listed = shadow.differences.filter { $0.cause == cause.name }
         return switch ShadowDifference.Cause(rawValue: cause.name) {
         case .template, .otherReceiver, .otherGroup, .slowerTimers, .alertMissing: true
-        // Fail if a time interval muted the notification. That cannot be an accident of timing, unlike an
-        // inhibiting alert or a silence, which can reach a node late.
-        case .muted where listed.contains(where: { $0.reason.contains("muted by ") }): true
-        case .muted: cause.count > listed.count || !Self.comeFromOneFlush(listed)
+        case .muted:
+            cause.count > listed.count || !listed.allSatisfy(Self.mayBeAccident)
+                || !Self.comeFromOneFlush(listed)
         case .otherState, .notDue, .notSent, .newIncident, .afterStart: false
         case .unknown, nil: !cause.standsApart
         }
@@ -42,6 +41,11 @@ struct ShadowVerdict {
         // cluster's duplicates raise only the first, and late retries raise only the second.
         guard min(abs(lost), unpaired.count) * 20 > receiver.theirs else { return false }
         return min(receiver.theirs, receiver.ours) == 0 || !Self.comeFromOneFlush(unpaired)
+    }
+
+    /// An inhibiting alert or a silence can reach a node late. A time interval mutes without such accidents.
+    private static func mayBeAccident(_ difference: APIShadow.Difference) -> Bool {
+        [.inhibition, .silence].contains(ShadowDifference.Muter(rawValue: difference.mutedBy))
     }
 
     /// Whether the differences look like one wrong flush. Such a flush causes a difference at each
