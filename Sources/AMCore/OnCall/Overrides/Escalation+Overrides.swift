@@ -1,7 +1,14 @@
 internal import AMText
 
-/// Overrides decide whom an escalation step pages. That can be the same person who has already failed to
-/// respond. The next step is then brought forward.
+/// Overrides decide whom an escalation step pages. That can be somebody who has already failed to respond. Two
+/// rules keep the escalation effective, each among the steps with the same `if`. No step is removed or delayed.
+///
+/// For example, the route pages Primary, and the steps name Backup after 10 minutes and Manager after 30.
+///
+/// | Primary stands in for | after 10 minutes | rule |
+/// | --- | --- | --- |
+/// | Backup | Primary again, and Manager | `bringingForward` |
+/// | Backup and Manager | Primary again, and Manager although they are away | also `wakingAbsentPerson` |
 extension Escalation {
     /// Returns the steps of a route whose timers have started, in the order in which they are due.
     func running(of route: Route, _ settings: Settings) -> [RunningStep] {
@@ -32,21 +39,43 @@ extension Settings {
         var steps: [Escalation.RunningStep] = running
         for i in steps.indices { steps[i].schedule = schedule(ofStepTo: steps[i].step.receiver) }
         guard !steps.isEmpty, hasOverrides else { return steps }
-        for i in steps.indices {
-            let condition = steps[i].step.condition
-            guard let next = steps[(i + 1)...].firstIndex(where: { $0.step.condition == condition }),
-                isRedundantByOverride(steps[i], after: steps[..<i], of: route)
-            else { continue }
-            steps[next].step.after = steps[i].step.after
-            steps.insert(steps.remove(at: next), at: i + 1)
+        return wakingAbsentPerson(in: bringingForward(in: steps, of: route), of: route)
+    }
+
+    /// If an override makes a step redundant, the next step is due at the same time. That step is checked next,
+    /// so several redundant steps in a row all get the time of the first.
+    private func bringingForward(in running: [Escalation.RunningStep], of route: Route)
+        -> [Escalation.RunningStep]
+    {
+        var (done, waiting): ([Escalation.RunningStep], [Escalation.RunningStep]) = ([], running)
+        while !waiting.isEmpty {
+            let current: Escalation.RunningStep = waiting.removeFirst()
+            if let next = waiting.firstIndex(where: { $0.step.condition == current.step.condition }),
+                isRedundantByOverride(current, after: done[...], of: route)
+            {
+                var early: Escalation.RunningStep = waiting.remove(at: next)
+                early.step.after = current.step.after
+                // It overtakes the steps with another `if`, so that the list stays in the order of time.
+                waiting.insert(early, at: 0)
+            }
+            done.append(current)
         }
-        // Page a person who is away rather than nobody. Go backwards, so that only the last of them is woken.
-        // Scene: `of two absent people whose stand-in is on call, only the last is paged`
+        return done
+    }
+
+    /// If neither the step of an absent person nor a later one reaches anybody new, that person is paged instead
+    /// of their stand-in. Times and order stay. It goes backwards, because a person who is woken is somebody new
+    /// for the earlier steps.
+    /// Scene: `of two absent people whose stand-in is on call, only the last is paged`
+    private func wakingAbsentPerson(in running: [Escalation.RunningStep], of route: Route)
+        -> [Escalation.RunningStep]
+    {
+        var steps: [Escalation.RunningStep] = running
         for i in steps.indices.reversed() where namesAbsentPerson(steps[i]) {
-            let rest: [Int] = steps.indices[i...].filter {
+            let thisAndLater: [Int] = steps.indices[i...].filter {
                 steps[$0].step.condition == steps[i].step.condition
             }
-            if rest.allSatisfy({ reachesNobodyNew(steps[$0], after: steps[..<$0], of: route) }) {
+            if thisAndLater.allSatisfy({ reachesNobodyNew(steps[$0], after: steps[..<$0], of: route) }) {
                 steps[i].schedule = nil
             }
         }
