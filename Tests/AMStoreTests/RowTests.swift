@@ -28,7 +28,7 @@ import Testing
         }
     }
 
-    /// Version 0.15.0 takes the flags 64 and 1 together for an alert of format 6, and ignores 64 alone.
+    /// The flags 64 and 1 together mean an alert of format 6.
     @Test(arguments: [false, true])
     func `the mark of a rule evaluator is stored, but never with a timeout`(shortensTimeout: Bool) {
         var times = AlertTimes(startsAt: .epoch, endsAt: .epoch + .minutes(4), updatedAt: .epoch)

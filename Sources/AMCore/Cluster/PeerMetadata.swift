@@ -14,11 +14,9 @@ package struct PeerMetadata: Sendable, Hashable {
     }
 
     private static let mark = Array("amserver/1".utf8)
-    /// Only the first word is read here. A peer of 0.15.0 turns a feature off for each word that is missing.
-    private static let sharing = " alerts offers pages fetches"
 
     /// The encoded metadata.
-    package var bytes: [UInt8] { Self.mark + "\(sharesAlerts ? Self.sharing : "") #\(configuration)".utf8 }
+    package var bytes: [UInt8] { Self.mark + "\(sharesAlerts ? " alerts" : "") #\(configuration)".utf8 }
 
     /// Decodes metadata, or returns nil if the node is not an AMServer node. Later versions may add words.
     package init?(_ metadata: [UInt8]) {

@@ -11,7 +11,7 @@ struct TimesRowCodec {
     private static let sameLength: UInt8 = 8
     private static let sameStart: UInt8 = 16
     private static let endless: UInt8 = 32
-    /// With `timeout`, it is `hasFormat6Flag`. Alone it is `isFromRuleEvaluator`, which 0.15.0 ignores. Format 6
+    /// With `timeout`, it is `hasFormat6Flag`. Alone it is `isFromRuleEvaluator`. Format 6
     /// also set it alone, but only for an unconfirmed alert, which waits for its sender anyway.
     private static let marked: UInt8 = 64
     private static let known: UInt8 = 127

@@ -167,9 +167,14 @@ import Testing
 
     // MARK: Metadata
 
-    @Test(arguments: [(true, "amserver/1 alerts offers pages fetches #7"), (false, "amserver/1 #7")])
+    @Test(arguments: [(true, "amserver/1 alerts #7"), (false, "amserver/1 #7")])
     func `the metadata has all the words that the previous release reads`(sharesAlerts: Bool, text: String) {
         let metadata = PeerMetadata(sharesAlerts: sharesAlerts, configuration: 7)
         #expect(metadata.bytes == Array(text.utf8) && PeerMetadata(Array(text.utf8)) == metadata)
+    }
+
+    @Test func `unknown words in the metadata are ignored`() {
+        let metadata = PeerMetadata(Array("amserver/1 alerts offers pages fetches #7".utf8))
+        #expect(metadata == PeerMetadata(sharesAlerts: true, configuration: 7))
     }
 }
