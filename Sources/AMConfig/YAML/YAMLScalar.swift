@@ -155,31 +155,10 @@ extension YAMLScalar {
 
     /// A decimal float, `[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?`.
     private static func float(_ text: String) -> YAMLScalar? {
-        var rest = Substring(text).utf8
-        func skipSign() {
-            if let sign = rest.first, sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") {
-                rest.removeFirst()
-            }
-        }
-        func skipDigits() -> Int {
-            let tail = rest.drop(while: \.isASCIIDigit)
-            defer { rest = tail }
-            return rest.count - tail.count
-        }
-        skipSign()
-        let whole = skipDigits()
-        var fraction = 0
-        if rest.first == UInt8(ascii: ".") {
-            rest.removeFirst()
-            fraction = skipDigits()
-        }
-        guard whole > 0 || fraction > 0 else { return nil }
-        if let mark = rest.first, mark | 0x20 == UInt8(ascii: "e") {
-            rest.removeFirst()
-            skipSign()
-            guard skipDigits() > 0 else { return nil }
-        }
-        guard rest.isEmpty, let value = Double(text), value.isFinite else { return nil }
+        // `Double` would also accept hexadecimal digits, `inf` and `nan`.
+        guard text.utf8.allSatisfy({ $0.isASCIIDigit || "+-.eE".utf8.contains($0) }),
+            let value = Double(text), value.isFinite
+        else { return nil }
         return .float(value)
     }
 
