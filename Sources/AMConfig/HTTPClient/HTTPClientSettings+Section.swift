@@ -1,3 +1,5 @@
+import AMText
+
 extension HTTPClientSettings {
     /// The section `http_config`.
     package static let section = Section<HTTPClientSettings>(
@@ -111,7 +113,7 @@ extension AuthorizationSettings {
         try KeyConflict.unlessAtMostOne(
             [!credentials.isEmpty, !credentialsFile.isEmpty, !credentialsReference.isEmpty],
             "authorization credentials & credentials_file")
-        type = WhiteSpace.trimmed(type)
+        type = type.trimmingWhiteSpace()
         if type.isEmpty { type = "Bearer" }
         if type.lowercased() == "basic" {
             throw ConfigError("authorization type cannot be set to \"basic\", use \"basic_auth\" instead")

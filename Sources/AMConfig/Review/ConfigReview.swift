@@ -96,9 +96,6 @@ extension Configuration {
     /// The templates that contain a `{`, with their paths, inherited ones and defaults included.
     package var templateTexts: [ConfiguredTemplate] { written.templates.value }
 
-    /// Like `templateTexts`, but including the templates that are plain text.
-    package var allTemplateTexts: [ConfiguredTemplate] { written.section.templates(of: written.document) }
-
     /// Where the values of the configuration are in its file.
     package var locations: SourceLocations { written.locations }
 

@@ -34,7 +34,7 @@ enum RequestLines {
         var lines: [String] = []
         var has = (agent: false, type: false, authorization: false)
         for field in hop.headers.all {
-            let name = canonicalName(field.name)
+            let name = HeaderName.canonical(field.name)
             switch name {
             case "Content-Length", "Transfer-Encoding", "Host": continue  // libcurl writes these.
             case "User-Agent": has.agent = true
@@ -73,7 +73,7 @@ enum RequestLines {
     /// Returns one header line.
     /// - Throws: If the name or value has a character that is invalid in a header, such as a line break.
     static func line(_ name: String, _ value: String) throws(Invalid) -> String {
-        guard !name.isEmpty, name.utf8.allSatisfy(isTokenByte) else {
+        guard !name.isEmpty, name.utf8.allSatisfy(HeaderName.isToken) else {
             throw Invalid(text: "net/http: invalid header field name \"\(printable(name))\"")
         }
         guard value.utf8.allSatisfy({ ($0 >= 0x20 && $0 != 0x7F) || $0 == 0x09 }) else {
@@ -93,31 +93,5 @@ enum RequestLines {
         while rest.utf8.first == 0x20 || rest.utf8.first == 0x09 { rest.removeFirst() }
         while rest.utf8.last == 0x20 || rest.utf8.last == 0x09 { rest.removeLast() }
         return rest
-    }
-
-    private static func isTokenByte(_ byte: UInt8) -> Bool {
-        switch byte {
-        case 0x30...0x39, 0x41...0x5A, 0x61...0x7A: true
-        case UInt8(ascii: "!"), UInt8(ascii: "#"), UInt8(ascii: "$"), UInt8(ascii: "%"), UInt8(ascii: "&"),
-            UInt8(ascii: "'"), UInt8(ascii: "*"), UInt8(ascii: "+"), UInt8(ascii: "-"), UInt8(ascii: "."),
-            UInt8(ascii: "^"), UInt8(ascii: "_"), UInt8(ascii: "`"), UInt8(ascii: "|"), UInt8(ascii: "~"):
-            true
-        default: false
-        }
-    }
-
-    /// The name with a capital at its start and after each hyphen; a name that is no valid token stays as it
-    /// is.
-    /// Source: Go net/textproto CanonicalMIMEHeaderKey.
-    static func canonicalName(_ name: String) -> String {
-        guard name.utf8.allSatisfy(isTokenByte) else { return name }
-        var atStart = true
-        return String(
-            decoding: name.utf8.map { byte -> UInt8 in
-                defer { atStart = byte == UInt8(ascii: "-") }
-                if atStart, byte >= 0x61, byte <= 0x7A { return byte - 0x20 }
-                if !atStart, byte >= 0x41, byte <= 0x5A { return byte + 0x20 }
-                return byte
-            }, as: UTF8.self)
     }
 }

@@ -124,7 +124,7 @@ struct UTF8MatcherParser {
     private func decode(_ token: MatcherLexer.Token) throws(MatcherError) -> String {
         let text = lexer.text(token)
         guard token.kind == .quoted else { return text }
-        guard let decoded = MatcherLiteral.decoded(text) else {
+        guard let decoded = Quote.unquote(text) else {
             throw MatcherError(text: "\(token.start):\(token.end): \(text): invalid input")
         }
         return decoded

@@ -158,14 +158,7 @@ extension TimeInterval {
         month >= 1 && month <= 12 ? CivilDate.monthNames[month - 1].lowercased() : ""
     }
 
-    /// Each scalar in lower case by itself, as Go's `strings.ToLower` does it.
     private static func lowercased(_ text: String) -> String {
-        var out = ""
-        for scalar in text.unicodeScalars {
-            // Swift lowercases `İ` to two scalars, and Go to a plain `i`. No other scalar differs in this
-            // way.
-            if scalar == "\u{130}" { out += "i" } else { out += scalar.properties.lowercaseMapping }
-        }
-        return out
+        String(decoding: Array(text.utf8).withUnsafeBufferPointer(TitleCase.lower), as: UTF8.self)
     }
 }

@@ -139,13 +139,7 @@ enum AlertmanagerFunctions {
     /// A pattern in backquotes if that is possible.
     /// Source: Go regexp quote, strconv.CanBackquote.
     private static func quoted(_ pattern: String) -> String {
-        let isPlain = pattern.unicodeScalars.allSatisfy { scalar in
-            switch scalar.value {
-            case 0x09: true
-            case 0..<0x20, 0x60, 0x7F, 0xFEFF: false
-            default: true
-            }
-        }
+        let isPlain: Bool = Array(pattern.utf8).withUnsafeBufferPointer(Quote.canBackquote)
         return isPlain ? "`\(pattern)`" : Quote.quote(pattern)
     }
 

@@ -38,7 +38,7 @@ extension GoFormatPrinter {
         let isASCII = flags.plus
         text.withBytes { bytes in
             let shown = cut(bytes)
-            if flags.sharp && Self.canStandBetweenBackquotes(shown) {
+            if flags.sharp && Quote.canBackquote(shown) {
                 put("`")
                 out.append(contentsOf: shown)
                 put("`")
@@ -51,22 +51,6 @@ extension GoFormatPrinter {
             }
         }
         pad(from: start)
-    }
-
-    /// Whether a raw string literal on one line can hold the text.
-    /// Source: Go strconv.CanBackquote.
-    static func canStandBetweenBackquotes(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
-        var at = 0
-        while at < bytes.count {
-            let length = GoUTF8.sequenceLength(bytes, at: at)
-            let byte = bytes[at]
-            if length == 0 || byte == UInt8(ascii: "`") || byte == 0x7F { return false }
-            if byte < 0x20 && byte != UInt8(ascii: "\t") { return false }
-            // Go allows a byte-order mark only at the beginning of a source file.
-            if length == 3 && GoUTF8.scalar(bytes, at: at, length: 3) == 0xFEFF { return false }
-            at += length
-        }
-        return true
     }
 
     /// Prints bytes as hexadecimal digits, up to the precision.

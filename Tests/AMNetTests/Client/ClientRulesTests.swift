@@ -193,7 +193,7 @@ import Testing
         }
         #expect(found == table.map(\.2))
         #expect(
-            ["x-secret", "X-API-key", "a b", ""].map(RequestLines.canonicalName) == [
+            ["x-secret", "X-API-key", "a b", ""].map(HeaderName.canonical) == [
                 "X-Secret", "X-Api-Key", "a b", "",
             ])
     }

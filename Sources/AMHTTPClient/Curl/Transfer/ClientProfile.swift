@@ -1,4 +1,5 @@
 import AMMessages
+import AMText
 
 /// Caches what all requests with equal `HTTPClientOptions` need: the secrets from files, the parsed proxy
 /// rules, and libcurl handles that are already configured. Used only on the client's thread.
@@ -124,7 +125,7 @@ final class ClientProfile {
     ) throws(SecretFiles.Unreadable) -> [HTTPFields.Field] {
         var fields: [HTTPFields.Field] = []
         for setting in settings {
-            let name = RequestLines.canonicalName(setting.name)
+            let name = HeaderName.canonical(setting.name)
             for value in setting.values {
                 switch value {
                 case .inline(let text): fields.append(.init(name, text))
