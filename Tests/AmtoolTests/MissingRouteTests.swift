@@ -4,7 +4,8 @@ import Testing
 struct MissingRouteTests {
     private static let commands: [[String]] = [
         ["history"], ["heartbeat"], ["heartbeat", "a"], ["inbound", "url", "a"], ["oncall"],
-        ["oncall", "--me"], ["oncall", "calendar"], ["oncall", "swap", "a", "b", "--receiver=r", "--end=14d"],
+        ["oncall", "--me"], ["oncall", "calendar"],
+        ["oncall", "swap", "a", "b", "--receiver=r", "--end=14d"],
         ["alert", "escalate", "A"], ["page", "db", "--summary=Help"], ["shadow"],
     ]
 

@@ -25,7 +25,9 @@ extension IntegrationContext {
                 return await client.outcome(of: request)
             },
             readFile: { path in
-                await files.read(path).mapError { TextFailure($0.text, isTimeout: $0.isLate, isMissing: $0.isMissing) }
+                await files.read(path).mapError {
+                    TextFailure($0.text, isTimeout: $0.isLate, isMissing: $0.isMissing)
+                }
             },
             externalURL: externalURL, userAgent: "Alertmanager/\(ProgramVersion.compatible)",
             millisecondsLeft: { notification in

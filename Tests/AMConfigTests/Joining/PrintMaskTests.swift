@@ -76,11 +76,11 @@ struct PrintMaskTests {
             mute_time_intervals: [{name: '${X}'}]
             time_intervals: [{name: 'a${X}'}]
             heartbeats: [{name: '${X}', timeout: 5m}]
-            inbound_webhooks: [{name: '${X}', labels: {alertname: a}}]
+            inbound_webhooks: [{name: '${X}', lasts: 1h, labels: {alertname: a}}]
             receivers:
             - {name: '${X}', user: '${X}', labels: {a: '${X}'}, webhook_configs: [{url: 'http://127.0.0.1/'}]}
             - name: rota
-              on_call: [{participants: ['${X}']}]
+              on_call: [{receivers: ['${X}']}]
               announce: ['${X}']
               escalate: [{receiver: '${X}', after: 5m}]
             """

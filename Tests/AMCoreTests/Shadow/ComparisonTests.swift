@@ -82,6 +82,18 @@ import Testing
         #expect(scene.same == 1)
     }
 
+    @Test(arguments: [ShadowDifference.Muter.interval, .inhibition])
+    func `a difference says what has muted its alert`(muter: ShadowDifference.Muter) throws {
+        var changed = ShadowScene.settings { $0.muteTimeIntervals = muter == .interval ? ["always"] : [] }
+        changed.timeIntervals = [NamedTimeInterval(name: "always", elements: [TimeInterval()])]
+        changed.inhibitRules = [try Self.sourceInhibits()]
+        var scene = ShadowScene(shadow: changed)
+        if muter == .inhibition { scene.fire("Source") }
+        scene.fire("A")
+        scene.run(to: 60)
+        #expect(scene.view?.result.differences.map(\.mutedBy) == [muter])
+    }
+
     @Test func `a notification that they deliver late says when ours was sent`() {
         var scene = ShadowScene()
         scene.cluster.respond = { node, _, seconds in

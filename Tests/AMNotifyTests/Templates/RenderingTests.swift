@@ -73,7 +73,7 @@ import Testing
         let failure = #expect(throws: DeliveryFailure.self) {
             try rendering.required(Self.resources.text("{{ .Nope }}"), "to_user")
         }
-        #expect(failure == DeliveryFailure("to_user: " + text, mayRetry: false, reason: .other))
+        #expect(failure == DeliveryFailure("to_user: " + text, mayRetry: false, isFromTemplate: true))
     }
 
     @Test func `bytes that are not UTF-8 are kept if bytes are requested`() throws {

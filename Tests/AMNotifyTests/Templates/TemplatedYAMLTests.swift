@@ -127,7 +127,8 @@ import Testing
                 let form = TemplatedYAML(value, Self.resources)
                 return "\(try form.rendered(NotificationFixture().rendering())) in place of \(text)"
             } catch {
-                return error == DeliveryFailure(text, mayRetry: false) ? nil : error.text
+                return error == DeliveryFailure(text, mayRetry: false, isFromTemplate: true)
+                    ? nil : error.text
             }
         }
         #expect(faults == [])
