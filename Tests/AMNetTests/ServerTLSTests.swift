@@ -115,6 +115,24 @@ import Testing
         #expect(served == expected)
     }
 
+    /// Go's client and browsers send only a certificate of an authority that the server has named.
+    @Test(arguments: [
+        ServerTLS.ClientAuth.requestClientCert, .requireAnyClientCert, .verifyClientCertIfGiven,
+        .requireAndVerifyClientCert,
+    ])
+    func `the handshake names the client CA, and no other`(policy: ServerTLS.ClientAuth) throws {
+        let authority = try TestAuthority()
+        var settings = ServerTLS(
+            certificate: authority.bytes("server.pem"), key: authority.bytes("server.key"))
+        (settings.clientAuth, settings.clientCA) = (policy, authority.bytes("ca.pem"))
+        let server = try Self.start(settings)
+        let client = ["timeout", "60", "openssl", "s_client", "-connect", "127.0.0.1:\(server.port)"]
+        let names = Command.run(client + Self.identity("client", authority)).output.split(separator: "\n")
+            .drop { $0 != "Acceptable client certificate CA names" }.dropFirst()
+            .prefix { !$0.contains("Signature Algorithms") }
+        #expect(names.map { $0.filter { $0 != " " } } == ["CN=ca.test"])
+    }
+
     @Test func `a request that arrives with the certificate and the end of its connection counts`() throws {
         let authority = try TestAuthority()
         var settings = ServerTLS(

@@ -98,6 +98,17 @@ import Testing
         #expect(isRejected, "\(reply)")
     }
 
+    /// The node would confirm an alert that it never notifies, and steady requests would put off the stop.
+    @Test func `after a stop has begun, only what the node needs to leave is accepted`() {
+        let inbox = Inbox()
+        defer { inbox.close() }
+        SystemThread.detached { inbox.stop() }
+        while !inbox.next(until: nil, withPart: true).contains(where: { $0.isStop }) {}
+        let isRequestTaken = inbox.submit({ .setSilence(Self.draft(), $0) }, reply: { _ in })
+        #expect(!isRequestTaken && !inbox.submit(.wake))
+        #expect(inbox.submit(.journal(failure: "the disk is gone")))
+    }
+
     @Test func `a small request is answered before an earlier large one, each once`() throws {
         let directory = TestDirectory()
         let inbox = Inbox()

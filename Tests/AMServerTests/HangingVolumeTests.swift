@@ -142,6 +142,22 @@ import Testing
         node.server.stop()
     }
 
+    @Test func `a start does not wait for state files that cannot be read before the thaw`() async throws {
+        directory.makeDirectory("data")
+        directory.write("data/silences", "")
+        FreezingLayer.freeze()
+        let node = try start {
+            $0.journal.calls.openForReading = { path in
+                FreezingLayer.waitForThaw()
+                return SystemCalls().openForReading(path)
+            }
+        }
+        try await page("During", node)
+        FreezingLayer.thaw()
+        try await keepSilence("Kept", node)
+        node.server.stop()
+    }
+
     @Test func `a history that hangs says so, and keeps neither pages nor readers waiting`() async throws {
         let node = try start { options in
             options.journal = JournalOptions()

@@ -102,6 +102,9 @@ struct PagesEndpointTests {
         for person in [Scene.developer, Scene.support] {
             #expect(try scene.access.silence(person, exact, ack).status == 403)
         }
+        let escalate = "alerts/escalate?filter=alertname=ManualPage"
+        #expect(scene.ask(Scene.developer, "POST", escalate, "{}").status == 403)
+        #expect((scene.ask(Scene.dba, "GET", escalate).status == 403) == (status == 403))
         #expect(try scene.access.silence(Scene.dba, exact).status == 403)
         #expect(try scene.access.silence(Scene.dba, alike, ack).status == 403)
         #expect(try scene.access.silence(Scene.dba, exact, comment: "On it", ack).status == status)
