@@ -160,6 +160,16 @@ struct DipTests {
         #expect(scene.times(of: "backup", until: 250) == [step])
     }
 
+    /// A silence that never began is forgotten after a second, so it is expired just before the return's review.
+    @Test(arguments: [45, 45.5])
+    func `a silence that is expired before it begins does not start the timer again`(second: Double) {
+        var scene = EngineScene(Self.settings, firing: "A")
+        let id: String = scene.set(SilenceDraft("A", 500...900), at: 12)
+        scene.dip("A", 30...45)
+        scene.expire(id, at: second)
+        #expect(scene.times(of: "backup", until: 250) == [90])
+    }
+
     /// Without a step, the end of an inhibition pages nobody, and only the review at 106 notices it.
     @Test(arguments: [("A", 186), ("B", 90)])
     func `an alert that returns while it is inhibited starts the timer again`(inhibited: String, call: Int)

@@ -161,6 +161,16 @@ import Testing
         #expect(node.marks.isEmpty)
     }
 
+    @Test func `a comparison shows outdated details only until the node gets a post of its own`() {
+        var (current, outdated) = (Node(), Node())
+        current.receive(Version("a", at: 8, 0...900, "new"))
+        outdated.receive(Version("a", at: 3, 0...900))
+        outdated.receive(Version("a", at: 8, 0...900, "new"), hasBody: false)
+        #expect(outdated.marks != current.marks)
+        outdated.post(0...900, "new")
+        #expect(outdated.marks == current.marks && outdated.marks.count == 1)
+    }
+
     @Test func `names that no register uses make room for new nodes`() {
         var node = Node()
         node.receive(Version("former", at: 1, 0...900), from: "a") {
