@@ -262,6 +262,10 @@ paths:
           in: query
           description: The revision of the last event `alerts`. With it, a prepared response may be used.
           schema: {type: string}
+        - name: onlyUnconfirmed
+          in: query
+          description: Whether to list only unconfirmed alerts.
+          schema: {type: boolean, default: false}
         - $ref: "#/components/parameters/filter"
         - $ref: "#/components/parameters/active"
         - $ref: "#/components/parameters/silenced"
@@ -350,8 +354,8 @@ paths:
       operationId: resolveAlerts
       summary: Resolve up to 500 alerts manually
       description: >-
-        It ends inbound alerts, and those whose end is more than 15 minutes away. If the right does not cover one of
-        the alerts, the answer is 403 and none is ended.
+        It ends inbound and unconfirmed alerts, and those whose end is more than 15 minutes away. If the right does not
+        cover one of the alerts, the answer is 403 and none is ended.
       tags: [Alerts]
       x-right: silence
       requestBody:
@@ -364,6 +368,10 @@ paths:
               properties:
                 fingerprints: {type: array, items: {type: string}}
                 createdBy: {type: string, description: Required unless a user is signed in.}
+                onlyUnconfirmed:
+                  type: boolean
+                  default: false
+                  description: Whether an alert that is not unconfirmed keeps firing, and is listed in `repeated`.
       responses:
         "200":
           description: The fingerprints of the alerts that were firing.
@@ -1300,7 +1308,7 @@ paths:
               type: object
               properties:
                 createdBy: {type: string, maxLength: 100, description: By default the receiver's name.}
-                duration: {type: string, default: 1h, description: At most `24h`.}
+                duration: {type: string, description: 'At most `24h`. If it is missing or empty: an hour, or until manual pages end.'}
                 comment: {type: string, maxLength: 200, description: An extension without one keeps the earlier comment.}
                 action: {type: string, enum: [escalate, resolve, resolve-alert], description: What to do instead of acknowledging.}
                 fingerprint: {type: string, description: The alert that `resolve-alert` ends. `resolve` ends all.}
@@ -1735,6 +1743,7 @@ components:
       properties:
         routes: {$ref: "#/components/schemas/RouteIDs"}
         unconfirmed: {type: boolean, description: As in an explanation.}
+        resolvesAt: {$ref: "#/components/schemas/Time", description: As in an explanation.}
     AlertGroup:
       type: object
       additionalProperties: false
@@ -1851,6 +1860,9 @@ components:
         unconfirmed:
           type: boolean
           description: Present if the alert has expired, and the server waits for its sender to repeat or resolve it.
+        resolvesAt:
+          $ref: "#/components/schemas/Time"
+          description: When an unconfirmed alert resolves unless it is sent again.
         groups: {type: array, items: {$ref: "#/components/schemas/ExplainedGroup"}}
     GroupMembers:
       type: object

@@ -84,6 +84,8 @@ public struct APIExplanation: Sendable, Hashable {
     public var acknowledgedBy = ""
     /// Whether the alert has expired, and the server waits for its sender to repeat or resolve it.
     public var isUnconfirmed = false
+    /// When an unconfirmed alert resolves unless it is sent again. Nil for other alerts.
+    public var resolvesAt: APITime?
 }
 
 // JSON.
@@ -94,6 +96,7 @@ extension APIExplanation {
         self.init(alert: try APIAlert(try members.object("alert")), groups: groups)
         acknowledgedBy = try members.text("acknowledgedBy")
         isUnconfirmed = try members.bool("unconfirmed", absent: false)
+        if members.has("resolvesAt") { resolvesAt = try members.time("resolvesAt") }
     }
 }
 

@@ -20,11 +20,14 @@ public struct APIResolution: Sendable, Hashable {
 extension AlertmanagerClient {
     /// Resolves up to 500 alerts that their sender will never resolve. It needs the right to silence each of
     /// them.
-    public func resolve(fingerprints: [String], by author: String) async throws(ClientError) -> APIResolution
+    /// - Parameter onlyUnconfirmed: Whether an alert that is not unconfirmed keeps firing, and counts as repeated.
+    public func resolve(fingerprints: [String], by author: String, onlyUnconfirmed: Bool = false)
+        async throws(ClientError) -> APIResolution
     {
         var request = JSONObject()
         request.texts("fingerprints", fingerprints)
         request.text("createdBy", author)
+        if onlyUnconfirmed { request.bool("onlyUnconfirmed", true) }
         var body: [UInt8] = []
         request.append(to: &body)
         let response = try ResponseMembers(try await sendJSON(.resolve, body: body), path: "")

@@ -1,3 +1,5 @@
+package import AMText
+
 extension Operation {
     fileprivate static let bootstrap = Operation(
         method: "GET", path: "/api/amserver/v1/bootstrap", name: "getBootstrap", documented: [], isOwn: true)
@@ -16,6 +18,16 @@ extension AlertmanagerClient {
         return (
             try response.object("confinedTo").objects("silence").map(matchers),
             try response.objects("answerablePages").map(matchers)
+        )
+    }
+
+    /// Returns the server's time, and the `max_duration` of its silence policy, or nil if it has none.
+    package func silenceLimit() async throws(ClientError) -> (now: Timestamp, maxDuration: GoDuration?) {
+        let json: JSONValue = try await sendJSON(.bootstrap)
+        let seconds: Double? = json["silencePolicy"]?["maxDuration"]?.double
+        return (
+            try ResponseMembers(json, path: "").time("now").moment,
+            seconds.flatMap { Int64(exactly: ($0 * 1e9).rounded(.down)) }.map { GoDuration(nanoseconds: $0) }
         )
     }
 }

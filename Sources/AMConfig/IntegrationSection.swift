@@ -63,6 +63,8 @@ package protocol IntegrationSection: Sendable, Hashable {
     /// The duration of an acknowledgement made with the button in a message, or nil if messages have no
     /// button.
     var ackDuration: GoDuration? { get }
+    /// Whether messages have a button, and `ack_duration` is not set.
+    var isAckDurationDefault: Bool { get }
     /// What users call this entry's messages, such as `call`. Empty if `kind` is descriptive enough.
     var medium: String { get }
 
@@ -98,6 +100,7 @@ extension IntegrationSection {
     package var queuePriority: Int { 0 }
     package var sender: String? { nil }
     package var ackDuration: GoDuration? { nil }
+    package var isAckDurationDefault: Bool { false }
     package var medium: String { "" }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
     package mutating func completeForUse() {}

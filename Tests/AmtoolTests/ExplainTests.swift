@@ -75,10 +75,12 @@ import Testing
         "group_wait 30s, group_interval 5m, repeat_interval 4h; mute_time_intervals always"
 
     @Test func `an alert that the server only remembers is shown as unconfirmed`() async {
-        let machine = Self.machine(isAMServer: true, members: "\"unconfirmed\":true,")
-        #expect(await machine.run("alert", "explain", "Slow").out.contains("\n - unconfirmed: no sender"))
-        #expect(
-            await machine.run("alert", "explain", "Slow", "-o", "json").out.contains("\"unconfirmed\":true"))
+        let members: String = #""unconfirmed":true,"resolvesAt":"2026-01-01T12:20:00.000Z","#
+        let machine = Self.machine(isAMServer: true, members: members)
+        let line: String =
+            "\n - unconfirmed: No longer sent. Resolves at 2026-01-01 12:20:00 UTC unless it is sent again.\n"
+        #expect(await machine.run("alert", "explain", "Slow").out.contains(line))
+        #expect(await machine.run("alert", "explain", "Slow", "-o", "json").out.contains(members))
     }
 
     @Test func `the forecast is printed without the pages that are for other alerts`() async {

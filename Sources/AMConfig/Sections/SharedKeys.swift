@@ -51,6 +51,7 @@ extension SharedKeys: IntegrationSection {
     var queuePriority: Int { base.queuePriority }
     var sender: String? { base.sender }
     var ackDuration: GoDuration? { base.ackDuration }
+    var isAckDurationDefault: Bool { base.isAckDurationDefault }
     var medium: String { base.medium }
 
     /// The keys of the kind, then the shared ones.
@@ -127,6 +128,7 @@ extension SharedKeys: ReceiverEntry {
         reference.medium = medium
         reference.after = after
         reference.ackDuration = ackDuration
+        reference.isAckDurationDefault = isAckDurationDefault
         reference.timeout = timeout
         reference.minAttemptTime = Self.minAttemptTime
         reference.pause = pause ?? defaultPause

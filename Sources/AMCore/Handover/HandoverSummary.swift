@@ -2,6 +2,9 @@ internal import AMText
 
 /// The summary in a handover notice: who takes over until when, and how many alerts are firing.
 struct HandoverSummary {
+    /// `acknowledged` is a part of `firing`, and `unconfirmed` is not.
+    private typealias Counts = (firing: Int, acknowledged: Int, unconfirmed: Int)
+
     static let timeLayout = "Mon 2 Jan 15:04 MST"
 
     /// The end of the shift, or nil if no handover follows within `Schedule.horizon`.
@@ -9,13 +12,13 @@ struct HandoverSummary {
     private let notice: HandoverNotice
     /// The time zone of the rotation in which the shift begins.
     private let zone: Zone
-    private let counts: (firing: Int, acknowledged: Int)
+    private let counts: Counts
 
     init(_ notice: HandoverNotice, of schedule: Schedule, _ tables: Tables, at now: Timestamp) {
         self.notice = notice
         end = schedule.handover(after: notice.since, until: notice.since + Schedule.horizon)
         zone = schedule.zone(at: notice.since)
-        counts = notice.isReminder ? (0, 0) : Self.countAlerts(for: notice.onCall, tables, at: now)
+        counts = notice.isReminder ? (0, 0, 0) : Self.countAlerts(for: notice.onCall, tables, at: now)
     }
 
     /// For example:
@@ -30,7 +33,17 @@ struct HandoverSummary {
     }
 
     private var alerts: String {
-        switch counts {
+        guard counts.unconfirmed > 0 else { return firingAlerts }
+        let isOne: Bool = counts.unconfirmed == 1
+        let state: String = "\(isOne ? "is" : "are") unconfirmed: no longer sent, but not resolved"
+        // Do not say "No alert fires" here: during a restart of Prometheus, an outage has only unconfirmed alerts.
+        return counts.firing == 0
+            ? "\(counts.unconfirmed) \(isOne ? "alert" : "alerts") \(state)"
+            : "\(firingAlerts). \(counts.unconfirmed) more \(state)"
+    }
+
+    private var firingAlerts: String {
+        switch (counts.firing, counts.acknowledged) {
         case (0, _): "No alert fires"
         case (1, 0): "1 alert fires and is not acknowledged"
         case (1, _): "1 alert fires and is acknowledged"
@@ -40,11 +53,9 @@ struct HandoverSummary {
         }
     }
 
-    /// Counts the firing, unmuted alerts on the routes that have `name` as their receiver or in an escalation
+    /// Counts the unmuted alerts on the routes that have `name` as their receiver or in an escalation
     /// step.
-    private static func countAlerts(for name: String, _ tables: Tables, at now: Timestamp) -> (
-        firing: Int, acknowledged: Int
-    ) {
+    private static func countAlerts(for name: String, _ tables: Tables, at now: Timestamp) -> Counts {
         let isCounted = tables.routes.entries.map { entry in
             entry.recipients.contains { $0.name.sameBytes(as: name) }
                 && tables.settings.intervals(muting: entry.route, at: now).isEmpty
@@ -53,11 +64,15 @@ struct HandoverSummary {
         tables.groups.slots.forEach { _, group in
             if let group, isCounted[group.route] { slots.formUnion(group.alerts) }
         }
-        var counts = (firing: 0, acknowledged: 0)
+        var counts: Counts = (0, 0, 0)
         // any order, they are only counted
         for slot in slots where !tables.isResolved(slot, at: now) {
             let muting = AlertMarks(of: slot, notifiesUnmuted: false, tables, at: now).muting
             guard !muting.isSilenced, tables.inhibitor(of: slot, at: now) == nil else { continue }
+            if tables.life(of: slot, at: now) == .unconfirmed {
+                counts.unconfirmed += 1
+                continue
+            }
             counts.firing += 1
             if muting.acknowledgedBy != nil { counts.acknowledged += 1 }
         }

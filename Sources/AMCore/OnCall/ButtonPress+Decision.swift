@@ -40,20 +40,23 @@ extension ButtonPress {
         if let absence = linked.absence {
             return .respond(PressResult(.nothingToDo, AckNotice(absence, carrier)))
         }
+        let end: Timestamp =
+            duration(for: linked.receiver, settings).map { now + $0 }
+            ?? linked.defaultEnd(from: now, settings)
         let draft = linked.draft(
             by: author.isEmpty ? settings.author(ofReceiver: linked.receiver) : author, via: channel,
-            from: now, until: now + duration(for: linked.receiver, settings), sizeLimit: sizeLimit)
+            from: now, until: end, sizeLimit: sizeLimit)
         guard let draft else { return .respond(PressResult(.refused, .failed(AckNotice.noMatchers))) }
         return .submit(draft)
     }
 
-    /// Returns how long the acknowledgement lasts. That is a setting of the integration, but the token names
+    /// Returns `ack_duration`, or nil if it is not set. That is a setting of the integration, but the token names
     /// only the receiver. So this uses the receiver's first integration that has a button and matches
     /// `channel`, such as Slack.
-    private func duration(for receiver: String, _ settings: Settings) -> GoDuration {
+    private func duration(for receiver: String, _ settings: Settings) -> GoDuration? {
         let entries = settings.receivers.first { $0.name.sameBytes(as: receiver) }?.integrations ?? []
-        let ofKind = entries.filter { $0.kind == channel.integration }
-        return ofKind.compactMap(\.ackDuration).first ?? Self.defaultDuration
+        let entry = entries.first { $0.kind == channel.integration && $0.ackDuration != nil }
+        return entry?.isAckDurationDefault == true ? nil : entry?.ackDuration
     }
 }
 
@@ -63,7 +66,9 @@ extension PressResult {
     package init(_ reply: Reply, to draft: SilenceDraft, naming name: String? = nil) {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
         let isSpoken = draft.annotations[SilenceAnnotation.channel] == AckChannel.call.rawValue
-        var held = AckNotice.held(by: name ?? draft.createdBy, for: end - draft.startsAt, isSpoken: isSpoken)
+        var held = AckNotice.held(
+            by: name ?? draft.createdBy, for: end - draft.startsAt, outlastsPages: draft.outlastsPages,
+            isSpoken: isSpoken)
         switch reply {
         case .silence: self.init(.acknowledged, held)
         case .inMemory:

@@ -12,6 +12,21 @@ extension LinkedAlerts {
         text == comment || text == buttonComment || text.hasSuffix(commentSuffix)
     }
 
+    /// When the last of the alerts ends, or nil unless all of them are manual pages.
+    package var endOfPages: Timestamp? {
+        let all: [Alert] = alerts + parts.flatMap(\.alerts)
+        return DefaultAcknowledgement.endOfPages(zip(labelSets, all).map { ($0, $1.times.endsAt) })
+    }
+
+    /// Whether all alerts are manual pages that an acknowledgement with this end keeps from paging again.
+    package func arePages(endingBy end: Timestamp) -> Bool { endOfPages.map { $0 < end } ?? false }
+
+    /// When an acknowledgement ends for which nobody has chosen a duration.
+    package func defaultEnd(from now: Timestamp, _ settings: Settings) -> Timestamp {
+        DefaultAcknowledgement.end(
+            from: now, endOfPages: endOfPages, maxDuration: settings.silencePolicy?.maxDuration)
+    }
+
     /// Returns the acknowledgements to post: extensions of those that a link has made before, and new ones
     /// for the alerts that do not fit into them. All but the first are in `SilenceDraft.furtherParts`.
     /// - Parameters:
@@ -29,6 +44,7 @@ extension LinkedAlerts {
         }
         guard var first = drafts.first else { return nil }
         first.furtherParts = Array(drafts.dropFirst())
+        first.outlastsPages = drafts.map(\.endsAt).min().map(arePages) ?? false
         return first
     }
 

@@ -62,10 +62,14 @@ package struct LinkedAlerts: Sendable {
         }
     }
 
-    /// Returns the linked alerts that are unconfirmed: they have expired, but a sender may still repeat them.
-    package func unconfirmed(in view: AlertmanagerView, at now: Timestamp) -> Set<Fingerprint> {
-        let all = alerts + parts.flatMap(\.alerts)
-        return Set(all.filter { view.life(of: $0.times, at: now) == .unconfirmed }.map(\.fingerprint))
+    /// Returns the linked alerts that are unconfirmed, each with the time at which it resolves unless its
+    /// sender repeats it.
+    package func unconfirmed(in view: AlertmanagerView, at now: Timestamp) -> [Fingerprint: Timestamp] {
+        var ends: [Fingerprint: Timestamp] = [:]
+        for alert in alerts + parts.flatMap(\.alerts) {
+            ends[alert.fingerprint] = view.unconfirmedUntil(alert.times, at: now)
+        }
+        return ends
     }
 
     /// Collects the alerts of all groups of a bundle. An alert that is in several groups is included once.

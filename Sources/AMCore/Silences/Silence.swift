@@ -111,6 +111,8 @@ package struct SilenceDraft: Sendable {
     package var keepsAnnotations: Bool = false
     /// The other silences of a swap, or of an acknowledgement that is too large for one. All are stored, or none.
     package var furtherParts: [SilenceDraft] = []
+    /// Whether it acknowledges only manual pages, and lasts until they end. Only the confirmation says that.
+    package var outlastsPages: Bool = false
     /// The shifts that a swap gives away. It is rejected if one has changed hands since it was planned.
     var expectedShifts: [ShiftSwap.Shift] = []
     /// A warning for the client and for the log, if any.

@@ -52,7 +52,7 @@ package struct AlertRevisions: Sendable {
                 var digest = ContentDigest()
                 digest.add(alert, alert.mayBeSuppressed ? statuses.status(of: slot) : AlertStatus())
                 digest.add(muting.intervals(routeSet: alert.routeSet))
-                digest.add(view.life(of: alert.times, at: now) == .unconfirmed ? 1 : 0)
+                digest.add(view.unconfirmedUntil(alert.times, at: now) ?? .zero)
                 current = Entry(fingerprint: alert.fingerprint, digest: digest, revision: next)
             }
             let previous = entries[slot]

@@ -12,6 +12,8 @@ package struct AlertQuery: Sendable {
     package var silenced = true
     /// Whether inhibited alerts are included.
     package var inhibited = true
+    /// Whether only unconfirmed alerts are included.
+    package var isOnlyUnconfirmed: Bool = false
 
     /// Creates a query, by default for all alerts.
     package init(matchers: [Matcher] = [], receiver: ReceiverQuery = ReceiverQuery()) {
@@ -24,7 +26,8 @@ package struct AlertQuery: Sendable {
 
     /// Whether every firing alert matches.
     package var selectsAll: Bool {
-        matchers.isEmpty && !asksStatus && receiver.name == nil && receiver.matchers.isEmpty
+        matchers.isEmpty && !asksStatus && !isOnlyUnconfirmed && receiver.name == nil
+            && receiver.matchers.isEmpty
     }
 
     func accepts(_ status: AlertStatus) -> Bool {
@@ -58,6 +61,7 @@ struct AlertSelector {
         // Fields are read one by one, because copying the whole alert would cost more than everything else.
         guard let endsAt = view.alerts[slot]?.times.endsAt else { return false }
         if endsAt < now, !view.isListed(slot, at: now) { return false }
+        if query.isOnlyUnconfirmed, !view.isUnconfirmed(slot, at: now) { return false }
         if !isOpen {
             guard let labels = view.alerts[slot]?.labels, filter.matches(labels) else { return false }
         }

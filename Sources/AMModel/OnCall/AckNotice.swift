@@ -35,12 +35,16 @@ package struct AckNotice: Sendable, Equatable {
             advice: "A \(carrier) works for one day. Try the latest notification.")
     }
 
-    package static func held(by author: String, for duration: GoDuration, isSpoken: Bool = false) -> AckNotice
-    {
+    /// - Parameter outlastsPages: Whether it covers only manual pages, and lasts until they end.
+    package static func held(
+        by author: String, for duration: GoDuration, outlastsPages: Bool = false, isSpoken: Bool = false
+    ) -> AckNotice {
         let time = isSpoken ? spoken(duration) : written(duration)
         return AckNotice(
             title: "Acknowledged" + (author.isEmpty ? "" : " by " + VisibleText.line(author)),
-            advice: "If it still fires in \(time), whoever is on call is notified again.")
+            advice: outlastsPages
+                ? "This lasts until the page ends, so nobody is notified of it again."
+                : "If it still fires in \(time), whoever is on call is notified again.")
     }
 
     /// - Parameter problem: In lower case, without a full stop.

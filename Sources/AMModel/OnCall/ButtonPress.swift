@@ -1,4 +1,4 @@
-package import AMText
+internal import AMText
 
 /// The channel through which a button press arrives.
 package enum AckChannel: String, Sendable, CaseIterable {
@@ -16,7 +16,6 @@ package struct ButtonPress: Sendable, Equatable {
     package static let testToken = "test"
     /// The maximum length of the name of an author, in Unicode scalars.
     package static let maxNameLength = 100
-    package static let defaultDuration = GoDuration.hours(1)
 
     package var token: String
     package var channel: AckChannel

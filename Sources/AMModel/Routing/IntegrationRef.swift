@@ -28,6 +28,8 @@ package struct IntegrationRef: Sendable, Hashable {
     /// The duration of an acknowledgement made with the button in a message, or nil if messages have no
     /// button.
     package var ackDuration: GoDuration?
+    /// Whether messages have a button and `ack_duration` is not set, so that `DefaultAcknowledgement` applies.
+    package var isAckDurationDefault: Bool = false
     /// The timeout of one attempt. Zero if there is none, or if the integration applies it itself.
     package var timeout = GoDuration.zero
     /// How long after the start of its flush a running attempt may continue, even if the flush's deadline

@@ -6,7 +6,8 @@ import AMText
 struct AckButtonKeys: Sendable, Hashable {
     /// Whether to offer a [button that acknowledges](on-call-rules.md#buttons). Needs `--web.ack-key-file`.
     var isOn = false
-    /// How long an acknowledgement made with the button lasts, at most `24h`. Default: `1h`.
+    /// How long an acknowledgement made with the button lasts, at most `24h`. Default: `1h`, or until a
+    /// manual page ends.
     var duration: GoDuration?
 
     static let fields: [Field<AckButtonKeys>] = [
@@ -15,7 +16,8 @@ struct AckButtonKeys: Sendable, Hashable {
     ]
 
     /// How long an acknowledgement made with the button lasts, or nil if there is no button.
-    var ackDuration: GoDuration? { isOn ? duration ?? ButtonPress.defaultDuration : nil }
+    var ackDuration: GoDuration? { isOn ? duration ?? DefaultAcknowledgement.duration : nil }
+    var isDefaultDuration: Bool { isOn && duration == nil }
 
     func check() throws(ConfigError) {
         guard let duration else { return }
@@ -34,4 +36,14 @@ extension Notification {
 
     /// The token for this message's button, or nil if the message has no button.
     var buttonToken: String? { hasButton && !ackToken.isEmpty ? ackToken : nil }
+
+    /// The text on the button.
+    var buttonLabel: String {
+        integration.isAckDurationDefault && firesOnlyManualPages ? Self.lastingButtonLabel : "Acknowledge"
+    }
+
+    /// The text on a button whose acknowledgement lasts as long as its manual pages (`DefaultAcknowledgement`).
+    static let lastingButtonLabel: String = "Acknowledge until it ends"
+
+    var firesOnlyManualPages: Bool { alerts.allSatisfy { $0.isResolved || $0.labels.isManualPage } }
 }

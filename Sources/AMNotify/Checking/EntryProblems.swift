@@ -41,7 +41,8 @@ extension EmailSection {
 
 extension NtfySection {
     func problems(on server: ServerFacts) -> [ReviewFinding] {
-        var findings = server.problems(ofAckDuration: ackButton ? buttonDuration : nil)
+        var findings = server.problems(
+            ofAckDuration: ackButton ? buttonDuration ?? DefaultAcknowledgement.duration : nil)
         // Warn if the URL ends with the topic. Any other path is allowed, because a proxy may serve ntfy
         // below a path, except at ntfy.sh itself.
         if let url = serverURL?.url, let last = url.path.split(separator: "/").last,

@@ -52,8 +52,8 @@ private struct ExplanationList: ResponseWriter {
         if let name = statuses.status(of: slot).acknowledgedBy {
             JSONText.append("acknowledgedBy", name, to: &out)
         }
-        if let times = view.alerts[slot]?.times, view.life(of: times, at: now) == .unconfirmed {
-            out.append(contentsOf: ",\"unconfirmed\":true".utf8)
+        if let times = view.alerts[slot]?.times, let end = view.unconfirmedUntil(times, at: now) {
+            out.append(contentsOf: JSONText.unconfirmedMembers(resolvingAt: end).utf8)
         }
         if view.alerts[slot].map(resolvable.contains) == true {
             out.append(contentsOf: ",\"resolvable\":true".utf8)

@@ -7,7 +7,8 @@ internal import AMText
 enum AlertChangesEndpoint {
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (options, live) = (call.options, call.app.live)
-        let query = try call.reader.alerts()
+        var query = try call.reader.alerts()
+        query.isOnlyUnconfirmed = call.query.bool("onlyUnconfirmed", default: false)
         let since = call.query.last("since").flatMap(live.number)
         if query.selectsAll, Compression.isWanted(call.request), let since,
             let until = call.query.last("until").flatMap(live.number),
@@ -15,7 +16,7 @@ enum AlertChangesEndpoint {
         {
             return .respond(prepared.compressed)
         }
-        return .read { context in
+        return .read { [query] context in
             let (revision, changes) = live.changes(since: since, context)
             return StreamedBody.response(
                 RoutedAlertList(changes, matching: query, revision: live.text(revision), context, options))
@@ -35,6 +36,8 @@ struct RoutedAlertList: ResponseWriter {
     private var muting: MutingReader
     /// Caches the route-dependent JSON for each distinct list of routes, by an alert's `routeSet`.
     private var routings: [UInt32: AlertRouting] = [:]
+    /// The same for unconfirmed alerts, by the time at which they resolve. Those of one rule share that time.
+    private var unconfirmedRoutings: [UInt32: [Timestamp: AlertRouting]] = [:]
 
     /// - Parameter head: The other members of the object; at least one.
     init(_ slots: [AlertSlot], after head: JSONObject, _ context: ResponseContext, _ options: WebOptions) {
@@ -80,13 +83,21 @@ struct RoutedAlertList: ResponseWriter {
         if next > 0 { out.append(UInt8(ascii: ",")) }
         next += writer.append(someOf: slots[next...], to: &out) { alert in
             let set = alert.routeSet
-            let isUnconfirmed = view.life(of: alert.times, at: now) == .unconfirmed
-            if !isUnconfirmed, let known = routings[set] { return known }
+            let end: Timestamp? = view.unconfirmedUntil(alert.times, at: now)
+            if let end {
+                if let known = unconfirmedRoutings[set]?[end] { return known }
+            } else if let known = routings[set] {
+                return known
+            }
             let ids = view.routeSets.lists[Int(set)].map { String($0) }.joined(separator: ",")
             let routing = AlertRouting(
                 receivers: view.receivers(routeSet: set), mutedBy: muting.intervals(routeSet: set),
-                extraMembers: ",\"routes\":[\(ids)]" + (isUnconfirmed ? ",\"unconfirmed\":true" : ""))
-            if !isUnconfirmed { routings[set] = routing }
+                extraMembers: ",\"routes\":[\(ids)]" + (end.map(JSONText.unconfirmedMembers) ?? ""))
+            if let end {
+                unconfirmedRoutings[set, default: [:]][end] = routing
+            } else {
+                routings[set] = routing
+            }
             return routing
         }
         return true

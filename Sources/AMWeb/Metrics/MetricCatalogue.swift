@@ -4,6 +4,10 @@ enum MetricCatalogue {
     // Alerts and groups.
     /// `state` is `active`, `suppressed` or `unprocessed`.
     static let alerts = gauge("alertmanager_alerts", "Alerts in groups.")
+    /// `alertmanager_alerts` includes them.
+    static let unconfirmed = gauge(
+        "amserver_alerts_unconfirmed",
+        "Alerts that have expired, and for whose sender the server still waits.")
     /// By `status` and `version`.
     static let received = counter(
         "alertmanager_alerts_received_total", "Alerts received, including invalid ones.")

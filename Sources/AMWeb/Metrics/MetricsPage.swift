@@ -45,6 +45,7 @@ struct MetricsPage {
     private func addAlerts(_ page: inout Exposition) {
         let counters = view.counters
         if view.isDispatching { addStates(&page) }
+        page.add(MetricCatalogue.unconfirmed, Double(view.unconfirmedCount(at: context.now.wall)))
         page.add(MetricCatalogue.received, counters.receivedFiring, ("status", "firing"), ("version", "v2"))
         page.add(
             MetricCatalogue.received, counters.receivedResolved, ("status", "resolved"), ("version", "v2"))

@@ -132,16 +132,20 @@ struct AckEndpoint {
     private func draft(by author: String, _ form: QueryParameters, _ page: AckPage) throws(APIError)
         -> SilenceDraft
     {
-        guard let duration = try? GoDuration.parsePrometheus(form.last("duration") ?? "1h"), duration > .zero,
-            duration <= AckLink.lifetime
-        else { throw APIError(text: "the duration must be like 30m or 4h, and at most 24h") }
+        var end: Timestamp = page.defaultEnd
+        if let chosen = form.last("duration"), !chosen.isEmpty {
+            guard let duration = try? GoDuration.parsePrometheus(chosen), duration > .zero,
+                duration <= AckLink.lifetime
+            else { throw APIError(text: "the duration must be like 30m or 4h, and at most 24h") }
+            end = page.now + duration
+        }
         let comment = form.last("comment")?.trimmingWhiteSpace() ?? ""
         guard comment.unicodeScalars.count <= Self.maxCommentLength else {
             throw APIError(text: "the comment must have at most \(Self.maxCommentLength) characters")
         }
         guard
             let draft = page.linked.draft(
-                by: author, from: page.now, until: page.now + duration, comment: comment,
+                by: author, from: page.now, until: end, comment: comment,
                 sizeLimit: options.interface.maxSilenceBytes)
         else { throw APIError(text: AckNotice.noMatchers) }
         return draft

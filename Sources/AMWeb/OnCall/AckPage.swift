@@ -11,7 +11,10 @@ struct AckPage {
     let now: Timestamp
     /// The linked alerts that a user can resolve.
     let resolvable: [Alert]
-    private let unconfirmed: Set<Fingerprint>
+    /// When an acknowledgement ends if the reader chooses no duration.
+    let defaultEnd: Timestamp
+    /// The time left for each unconfirmed alert.
+    private let unconfirmed: [Fingerprint: GoDuration]
     private let alerts: AckPageAlerts
     private let externalURL: String
     /// Whom "Escalate now" would notify, or nil if it is not offered.
@@ -22,14 +25,17 @@ struct AckPage {
     init(_ linked: LinkedAlerts, in view: AlertmanagerView, at now: Timestamp, externalURL: String) {
         (self.linked, self.now, self.externalURL) = (linked, now, externalURL)
         resolvable = ResolvableAlerts(in: view, at: now).all(of: linked)
-        unconfirmed = linked.unconfirmed(in: view, at: now)
+        defaultEnd = linked.defaultEnd(from: now, view.settings)
+        unconfirmed = linked.unconfirmed(in: view, at: now).mapValues { $0 - now }
         alerts = AckPageAlerts(
             linked.sent, groupLabels: linked.groupLabels, resolvable: Set(resolvable.map(\.fingerprint)),
             unconfirmed: unconfirmed, externalURL: externalURL)
         let receivers = EscalationRequest(linked, by: "", in: view, at: now).receivers
         next = receivers.isEmpty ? nil : receivers.joined(separator: ", ")
         holder = linked.acknowledgements.last.map {
-            .held(by: view.settings.publicName(ofAuthor: $0.createdBy), for: $0.endsAt - now)
+            .held(
+                by: view.settings.publicName(ofAuthor: $0.createdBy), for: $0.endsAt - now,
+                outlastsPages: linked.arePages(endingBy: $0.endsAt))
         }
     }
 
@@ -49,7 +55,7 @@ struct AckPage {
     /// - Parameter isKept: Whether the acknowledgement is on disk.
     func confirmation(_ draft: SilenceDraft, by author: String, isKept: Bool = true) -> HTTPResponse {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
-        var noticeHTML = box(.held(by: author, for: end - now))
+        var noticeHTML = box(.held(by: author, for: end - now, outlastsPages: draft.outlastsPages))
         if !isKept { noticeHTML += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
         return Self.response(
             200, "Acknowledged: " + title, body(noticeHTML, author: author, isAcknowledged: true))
@@ -91,14 +97,22 @@ struct AckPage {
     /// The content above the form has a limited height, so that a phone shows the buttons without scrolling.
     private func body(_ noticeHTML: String, author: String, isAcknowledged: Bool) -> String {
         let count = linked.labelSets.count
-        let state = unconfirmed.count == count ? "unconfirmed" : "firing"
+        let timeLeft: GoDuration? = unconfirmed.count == count ? unconfirmed.values.max() : nil
+        let state: String =
+            timeLeft != nil
+            ? " unconfirmed" : unconfirmed.isEmpty ? " firing" : ", \(unconfirmed.count) unconfirmed"
+        let look: String =
+            timeLeft != nil ? " class=\"unconfirmed\"" : isAcknowledged ? " class=\"held\"" : ""
+        let age: String = AckNotice.written(now - (linked.since ?? now))
+        let outlook: String =
+            timeLeft.map { "<p>\(AckPageAlerts.noLongerSent(count, resolvingIn: $0))</p>" } ?? ""
         let chips = AckPageAlerts.chips(
             linked.groupLabels.labels.filter { $0.name != "alertname" && !LabelOrder.isHidden($0.name) })
         return """
-            <header><p class="state"><i\(isAcknowledged ? " class=\"held\"" : "") aria-hidden="true">!</i>
-            <b class="bad">\(count) \(count == 1 ? "alert" : "alerts") \(state)</b>
-            for \(AckNotice.written(now - (linked.since ?? now))) \(alerts.severity)</p>
-            <h1>\(Self.text(title))</h1>\(alerts.summary)</header>
+            <header><p class="state"><i\(look) aria-hidden="true">!</i>
+            <b class="bad">\(count) \(count == 1 ? "alert" : "alerts")\(state)</b>
+            \(unconfirmed.isEmpty ? "for \(age)" : "began \(age) ago") \(alerts.severity)</p>
+            <h1>\(Self.text(title))</h1>\(alerts.summary)\(outlook)</header>
             \(noticeHTML)\(form(author, isAcknowledged: isAcknowledged))\(newer)\(chips)\(alerts.details)
             """
     }
@@ -127,13 +141,31 @@ struct AckPage {
         return "An alert that resolves notifies again if it returns. A \(silence) stops that."
     }
 
-    private func form(_ author: String, isAcknowledged: Bool) -> String {
-        let choices = [GoDuration.minutes(30), .hours(1), .hours(4), .hours(12)].map { duration in
+    /// The choice of the duration. For manual pages, the preselected one has an empty value, which is no choice.
+    private func durationField(isAcknowledged: Bool) -> String {
+        func choice(_ value: String, _ label: String, isChecked: Bool) -> String {
             """
-            <label><input type="radio" name="duration" value="\(duration.prometheusText)"\
-            \(duration == .hours(1) ? " checked" : "")><span>\(AckNotice.written(duration))</span></label>
+            <label><input type="radio" name="duration" value="\(value)"\
+            \(isChecked ? " checked" : "")><span>\(label)</span></label>
             """
         }
+        let (arePages, lasts) = (linked.endOfPages != nil, linked.arePages(endingBy: defaultEnd))
+        var durations: [GoDuration] = [.minutes(30), .hours(1), .hours(4), .hours(12)]
+        if arePages { durations = durations.dropLast().filter { lasts || now + $0 < defaultEnd } }
+        var choices: [String] = durations.map {
+            choice(
+                $0.prometheusText, AckNotice.written($0),
+                isChecked: !arePages && $0 == DefaultAcknowledgement.duration)
+        }
+        if arePages {
+            choices.append(
+                choice("", lasts ? "Until it ends" : AckNotice.written(defaultEnd - now), isChecked: true))
+        }
+        return
+            "<fieldset><legend>\(isAcknowledged ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>"
+    }
+
+    private func form(_ author: String, isAcknowledged: Bool) -> String {
         let escalate = """
             <input type="hidden" name="shownAt" value="\(now.rfc3339Nano())">\
             <button name="action" value="escalate">Escalate now</button>
@@ -143,7 +175,7 @@ struct AckPage {
             \(Self.nameField(author))
             <label class="name">Comment<input name="comment" placeholder="optional" \
             maxlength="\(AckEndpoint.maxCommentLength)" autocomplete="off"></label>
-            <fieldset><legend>\(isAcknowledged ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>
+            \(durationField(isAcknowledged: isAcknowledged))
             <div class="answers">\(isAcknowledged ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
             \(next == nil ? "" : escalate)</div>
             <p>\(next.map { "Escalating notifies \(Self.text($0))." } ?? "")
@@ -215,13 +247,15 @@ struct AckPage {
         .state { display: flex; flex-wrap: wrap; align-items: center; gap: .5rem; }
         i { width: 1.125rem; border: 1px solid var(--critical); border-radius: 50%; text-align: center;
           background: var(--critical); color: var(--sheet); font: 700 .75rem/1rem sans-serif; }
-        i.held { background: none; color: var(--critical); }
+        i.held, i.unconfirmed { background: none; color: var(--critical); }
+        i.unconfirmed { border-style: dashed; }
         .bad { color: var(--critical); }
         .good { color: var(--good); }
         .box { padding: .75rem 1rem; border-radius: 10px; background: var(--tint); }
         .summary { color: var(--ink); -webkit-line-clamp: 3; }
         .alert { display: flex; align-items: center; gap: .75rem; padding-left: .75rem;
           border-left: 2px solid var(--edge); }
+        .alert.unconfirmed { border-left-style: dashed; }
         .alert div { flex: 1; display: grid; gap: .375rem; }
         .alert > a { margin: 0; padding: .625rem .75rem; border: 1px solid var(--edge); border-radius: 5px;
           text-decoration: none; }
@@ -240,6 +274,7 @@ struct AckPage {
           background: var(--raised); color: inherit; font: inherit; font-size: 1rem; }
         input { padding: 0 .75rem; font-weight: 400; }
         label span, button { display: grid; place-content: center; cursor: pointer; font-weight: 500; }
+        [value=""] + span { text-align: center; line-height: 1.125rem; }
         [type=radio] { position: absolute; opacity: 0; }
         :checked + span { border: 2px solid var(--ink); background: var(--select); font-weight: 600; }
         :focus-visible, :focus-visible + span { outline: 2px solid var(--ink); outline-offset: 2px; }

@@ -2,7 +2,8 @@ internal import AMCore
 internal import AMText
 
 /// Renders the alerts on the web page behind an acknowledgement link: what is wrong, where, and what to do
-/// about it. Alerts with the same name, severity and state are shown together, as one *kind*.
+/// about it. Alerts with the same name, severity and state are shown together, as one *kind*. A kind's
+/// alerts are either all unconfirmed, or none is.
 struct AckPageAlerts {
     /// How much the page shows.
     /// - `counted`: the lines of the overview above the form, one per kind.
@@ -14,25 +15,52 @@ struct AckPageAlerts {
     private static let maxTextLength = 500
 
     private let page: PageSummary
+    /// The most urgent comes first.
+    private let kinds: [PageSummary.Kind]
+    /// The same, with the new alerts of each kind apart from the known ones.
+    private let splitKinds: [PageSummary.Kind]
     private let groupLabels: LabelSet
     private let resolvable: Set<Fingerprint>
-    private let unconfirmed: Set<Fingerprint>
+    private let unconfirmed: [Fingerprint: GoDuration]
     private let pageLabels: LabelSet
     private let externalURL: String
 
     /// - Parameters:
     ///   - groupLabels: Labels that the page already shows elsewhere.
+    ///   - unconfirmed: The time left for each unconfirmed alert.
     ///   - externalURL: The URL of the web interface.
     init(
         _ sent: [NotifiedAlert], groupLabels: LabelSet, resolvable: Set<Fingerprint>,
-        unconfirmed: Set<Fingerprint>, externalURL: String
+        unconfirmed: [Fingerprint: GoDuration], externalURL: String
     ) {
         (page, self.groupLabels) = (PageSummary(sent), groupLabels)
         (self.resolvable, self.unconfirmed) = (resolvable, unconfirmed)
         (pageLabels, self.externalURL) = (page.sharedLabels, externalURL)
+        let halves: [PageSummary] =
+            unconfirmed.isEmpty
+            ? [page]
+            : [false, true].map { wanted in
+                PageSummary(sent.filter { (unconfirmed[$0.fingerprint] != nil) == wanted })
+            }
+        // The sort is stable, so within a severity the unconfirmed kinds follow the firing ones.
+        func merged(_ kinds: [PageSummary.Kind]) -> [PageSummary.Kind] {
+            kinds.sorted { ($0.state, Severity($0.severity)) < ($1.state, Severity($1.severity)) }
+        }
+        kinds = merged(halves.flatMap(\.kinds))
+        splitKinds = merged(halves.flatMap(\.kindsSplitIntoNewAndKnown))
     }
 
-    private var kinds: [PageSummary.Kind] { page.kinds }
+    private func isUnconfirmed(_ kind: PageSummary.Kind) -> Bool {
+        unconfirmed[kind.alerts[0].fingerprint] != nil
+    }
+
+    /// What "unconfirmed" means for so many alerts, of which the last resolves after `timeLeft`.
+    static func noLongerSent(_ count: Int = 1, resolvingIn timeLeft: GoDuration) -> String {
+        let time: String = AckNotice.written(timeLeft)
+        return count == 1
+            ? "No longer sent. Resolves in \(time) unless it is sent again."
+            : "No longer sent. They resolve within \(time) unless they are sent again."
+    }
 
     /// The name of the most urgent alert.
     var name: String? { kinds.first?.alerts[0].labels["alertname"] }
@@ -48,7 +76,7 @@ struct AckPageAlerts {
         guard let lead = kinds.first?.alerts[0] else { return "" }
         let headline =
             lead.headline.isEmpty ? "" : "<p class=\"summary\">\(Self.linkedText(lead.headline))</p>"
-        let all = page.kindsSplitIntoNewAndKnown
+        let all = splitKinds
         let named = all.prefix(Self.limits.counted - (all.count > Self.limits.counted ? 1 : 0))
         let lines = named.map { kind in
             let short = AlertLocation(of: kind, among: all, pageLabels: pageLabels)
@@ -61,7 +89,10 @@ struct AckPageAlerts {
                 targets.isEmpty
                 ? short.showing(all.count == 1 ? short.furtherLabels : []).phrase
                 : "for " + targets.sorted().joined(separator: ", ")
-            let state = kind.state != .firing ? "acknowledged" : kind.isNew ? "new" : "firing"
+            let state: String =
+                isUnconfirmed(kind)
+                ? (kind.state == .firing ? "unconfirmed" : "acknowledged, unconfirmed")
+                : kind.state != .firing ? "acknowledged" : kind.isNew ? "new" : "firing"
             let marksNews = kind.isNew && !all.allSatisfy(\.isNew)
             let what =
                 page.hasOneTitle
@@ -83,6 +114,7 @@ struct AckPageAlerts {
     private func title(_ kind: PageSummary.Kind) -> String {
         "<b>\(kind.alerts.count)</b> \(Self.text(kind.title))"
             + (kind.state == kinds[0].state ? "" : ", acknowledged")
+            + (isUnconfirmed(kind) ? ", unconfirmed" : "")
     }
 
     private static func count(_ rest: ArraySlice<PageSummary.Kind>) -> String {
@@ -122,11 +154,11 @@ struct AckPageAlerts {
             resolvable.contains(alert.fingerprint)
             ? "<a href=\"?resolve=\(alert.fingerprint)\">Resolve</a>" : ""
         var html = entry
-        if unconfirmed.contains(alert.fingerprint) {
-            html += "<p><b>Unconfirmed:</b> it has expired, and no sender has repeated or resolved it.</p>"
-        }
+        let timeLeft: GoDuration? = unconfirmed[alert.fingerprint]
+        if let timeLeft { html += "<p><b>Unconfirmed.</b> \(Self.noLongerSent(resolvingIn: timeLeft))</p>" }
         html += Self.link(to: "\(externalURL)/#/alert/\(alert.fingerprint)", "Open in the web interface")
-        return "<div class=\"alert\"><div>\(html)</div>\(button)</div>"
+        return
+            "<div class=\"alert\(timeLeft == nil ? "" : " unconfirmed")\"><div>\(html)</div>\(button)</div>"
     }
 
     /// The HTML of one alert with all its labels.

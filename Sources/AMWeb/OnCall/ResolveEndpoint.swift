@@ -26,6 +26,9 @@ enum ResolveEndpoint {
     {
         let wanted = try body.member(
             "fingerprints", "a list of 1 to \(Resolution.maxAlerts) fingerprints", fingerprints)
+        let isOnlyUnconfirmed: Bool = try body.member("onlyUnconfirmed", "true or false", default: false) {
+            $0.bool
+        }
         let author = try body.author(caller)
         let (view, now) = (context.view, context.now.wall)
         var firing: [Alert] = []
@@ -49,7 +52,9 @@ enum ResolveEndpoint {
         }
         let resolvable = ResolvableAlerts(in: view, at: now)
         func isAccepted(_ alert: Alert) -> Bool {
-            resolvable.contains(alert) || alert.times.endsAt > now + minTimeToEnd
+            // The sender may have posted an alert again since the client saw it as unconfirmed.
+            if isOnlyUnconfirmed { return view.life(of: alert.times, at: now) == .unconfirmed }
+            return resolvable.contains(alert) || alert.times.endsAt > now + minTimeToEnd
         }
         let accepted = firing.filter(isAccepted)
         let resolution = Resolution(of: accepted, by: author)

@@ -12,18 +12,16 @@ extension OutputFormats {
     private func text(_ report: AlertStatusReport) -> String {
         var out = ""
         if let alert = report.alert {
-            let state = alert.status.state
-            out +=
-                paint(report.labels.description, .bold) + ": "
-                + paint(state, TerminalStyle.style(ofState: state))
-            out += "\(state == "active" ? "" : ", firing") since \(date(alert.startsAt))\n"
+            let shown: FittedTable.Cell = state(of: alert, isUnconfirmed: report.isUnconfirmed)
+            out += paint(report.labels.description, .bold) + ": " + paint(shown.text, shown.style)
+            out += "\(shown.text == "active" ? "" : ", firing") since \(date(alert.startsAt))\n"
         } else {
             out += paint(report.labels.description, .bold) + ": no such alert now; if it fired:\n"
         }
         if report.isUnconfirmed {
-            out +=
-                " - unconfirmed: no sender has repeated or resolved it since it expired; "
-                + "it causes no reminders, but a first notification may still be sent\n"
+            out += " - unconfirmed: \(Self.noLongerSent(resolvingAt: report.resolvesAt.map { date($0) }))\n"
+            out += "   Its rule may have been changed or deleted, or its sender may be restarting.\n"
+            out += "   It causes no reminders, but a first notification may still be sent.\n"
         }
         out += lines(holding: report).map { " - \(VisibleText.shown($0))\n" }.joined()
         for status in report.groups {
@@ -157,6 +155,7 @@ extension OutputFormats {
         if let alert = report.alert { out.object("alert", alert.json) }
         out.map("labels", report.labels.labels.map { ($0.name, $0.value) })
         out.boolIfTrue("unconfirmed", report.isUnconfirmed)
+        out.textIfAny("resolvesAt", report.resolvesAt?.description ?? "")
         out.objects("silences", report.silences.map(\.json))
         out.objects("inhibitors", report.inhibitors.map(\.json))
         out.objects("groups", report.groups.map(object))

@@ -26,6 +26,8 @@ struct AlertStatusReport {
     var inhibitors: [APIAlert]
     var groups: [GroupStatus]
     var isUnconfirmed = false
+    /// When an unconfirmed alert resolves unless it is sent again.
+    var resolvesAt: APITime?
 }
 
 /// Makes status reports from a server's alerts, silences and configuration.
@@ -55,7 +57,7 @@ struct AlertStatusFinder {
                 alerts.first { $0.fingerprint == fingerprint }
             },
             groups: explanation.map { groupStatuses(of: labels, in: $0.groups) } ?? groupStatuses(of: labels),
-            isUnconfirmed: explanation?.isUnconfirmed ?? false)
+            isUnconfirmed: explanation?.isUnconfirmed ?? false, resolvesAt: explanation?.resolvesAt)
     }
 
     /// Returns the report for a hypothetical alert with these labels.

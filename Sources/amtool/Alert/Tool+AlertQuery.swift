@@ -44,8 +44,14 @@ extension Tool {
         let client = try await client()
         let asked = query
         let alerts = try await ask { () async throws(ClientError) in try await client.alerts(asked) }
-        write(originalFormats.text(alerts), isPainted: true)
-        if let hidden = await hiddenAlertsNote(for: query, client) {
+        // Both lookups run at once, so that a slow server delays the command only by the limit of one.
+        async let hiddenNote: String? = hiddenAlertsNote(for: asked, client)
+        let unconfirmed: [APIUnconfirmedAlert] = await lookUpUnconfirmed(among: alerts, of: asked, client)
+        write(
+            originalFormats.text(alerts, unconfirmed: Set(unconfirmed.map(\.alert.fingerprint))),
+            isPainted: true)
+        noteUnconfirmed(unconfirmed)
+        if let hidden = await hiddenNote {
             note(hidden)
         } else if alerts.isEmpty {
             noteEmptyResult()

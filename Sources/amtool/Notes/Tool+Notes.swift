@@ -18,18 +18,25 @@ extension Tool {
     }
 
     /// Asks the server for the content of notes. The command has done its work by then, so this cannot fail it.
-    /// - Returns: The lines that `lookup` has reported before it ended, failed or ran out of time.
+    /// - Returns: What `lookup` has reported before it ended, failed or ran out of time.
+    func lookUp<Value: Sendable>(
+        _ lookup: @escaping @Sendable (_ report: (Value) -> Void) async throws -> Void
+    ) async -> [Value] {
+        let found = Found<Value>()
+        await system.runWithin(Self.lookupLimit) {
+            try? await lookup { value in found.values.withLock { $0.append(value) } }
+        }
+        return found.values.withLock { $0 }
+    }
+
+    /// Like `lookUp`, for the lines of notes.
     func lookUpNotes(_ lookup: @escaping @Sendable (_ report: (String) -> Void) async throws -> Void) async
         -> [String]
     {
-        let found = FoundLines()
-        await system.runWithin(Self.lookupLimit) {
-            try? await lookup { line in found.lines.withLock { $0.append(line) } }
-        }
-        return found.lines.withLock { $0 }
+        await lookUp(lookup)
     }
 }
 
-private final class FoundLines: Sendable {
-    let lines: Mutex<[String]> = Mutex([])
+private final class Found<Value: Sendable>: Sendable {
+    let values: Mutex<[Value]> = Mutex([])
 }

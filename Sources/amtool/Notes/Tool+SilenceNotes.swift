@@ -28,14 +28,10 @@ extension Tool {
     private func matchCounts(of silences: [PostableSilence], _ client: AlertmanagerClient) async -> [String] {
         guard let first = silences.first else { return [] }
         return await lookUpNotes { report in
-            var query = AlertQuery()
-            // Alertmanager's filters and silences disagree about missing labels, so the server gets only the
-            // matchers that require their label.
             let shared: [APIMatcher] = first.matchers.filter { matcher in
                 silences.allSatisfy { $0.matchers.contains(matcher) }
             }
-            query.filters = try shared.map { try Matcher($0) }.filter { ![$0].matches(LabelSet([])) }
-                .map(\.description)
+            let query: AMClient.AlertQuery = .including(try shared.map { try Matcher($0) })
             let alerts: [LabelSet] = try await client.alerts(query).map { alert in
                 LabelSet(alert.labels.pairs.map { Label($0.name, $0.value) })
             }
@@ -87,5 +83,15 @@ extension Tool {
             }
         }
         for line in lines { note(line) }
+    }
+}
+
+extension AMClient.AlertQuery {
+    /// A query for at least the alerts that a silence with these matchers matches. Alertmanager's filters and
+    /// silences disagree about missing labels, so the server gets only the matchers that require their label.
+    static func including(_ matchers: [Matcher]) -> Self {
+        var query = Self()
+        query.filters = matchers.filter { ![$0].matches(LabelSet([])) }.map(\.description)
+        return query
     }
 }

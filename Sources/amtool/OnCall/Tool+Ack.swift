@@ -18,7 +18,8 @@ extension ToolCommand {
                 .string("author", \.author, help: "Who acknowledges. Default: the current user.").short(
                     "a"),
                 .string(
-                    "duration", \.duration, default: "1h", help: "After this time the alerts notify again."
+                    "duration", \.duration,
+                    help: "After this time the alerts notify again. Default: 1h, or until manual pages end."
                 ).short("d"),
                 .string("comment", \.comment, help: "A note for the others.").short("c"),
                 .toggle("quiet", \.isQuiet, help: "Print IDs only.").short("q"),
@@ -44,13 +45,14 @@ extension Tool {
             return
         }
         let now = APITime(system.now())
-        var silence = PostableSilence(
-            matchers: matchers.map(APIMatcher.init), startsAt: now,
-            endsAt: try Self.end(of: now, after: options.duration),
+        let duration: String = Self.given(options.duration) ?? DefaultAcknowledgement.duration.prometheusText
+        let blank = PostableSilence(
+            matchers: [], startsAt: now, endsAt: try Self.end(of: now, after: duration),
             createdBy: author, comment: options.comment.isEmpty ? "Acknowledged." : options.comment,
             annotations: APILabels([(SilenceAnnotation.acknowledgement, "true")]))
         let client = try await client()
         try await requireOnCall(client)
+        var silence: PostableSilence = try await acknowledgement(like: blank, matching: matchers, client)
         let rejection: ClientError
         do throws(ClientError) {
             let id: String = try await post(silence, to: client)
@@ -61,8 +63,10 @@ extension Tool {
         guard rejection.kind == .refused(status: 403) else { throw ToolError(posting: rejection) }
         var written: [WrittenSilence] = []
         for pins in try await scopeLabelsOfOwnAlerts(matching: matchers, client, rejection: rejection) {
-            silence.matchers =
-                matchers.map(APIMatcher.init) + pins.labels.map { APIMatcher(name: $0.name, value: $0.value) }
+            let pinned: [Matcher] = pins.labels.compactMap {
+                try? Matcher(name: $0.name, op: .equal, value: $0.value)
+            }
+            silence = try await acknowledgement(like: blank, matching: matchers + pinned, client)
             do throws(ClientError) {
                 written.append(WrittenSilence(id: try await post(silence, to: client), content: silence))
             } catch {
@@ -71,6 +75,39 @@ extension Tool {
             }
         }
         await noteWrites(written, client)
+    }
+
+    /// Gives `blank` its matchers. If no duration was chosen and only manual pages match, it lasts until they end.
+    private func acknowledgement(
+        like blank: PostableSilence, matching matchers: [Matcher], _ client: AlertmanagerClient
+    )
+        async throws(ToolError) -> PostableSilence
+    {
+        var silence: PostableSilence = blank
+        silence.matchers = matchers.map(APIMatcher.init)
+        let ofName: [Matcher] = matchers.filter { $0.name == "alertname" }
+        guard options.duration.isEmpty, ofName.allSatisfy({ $0.matches(ManualPage.alertname) }) else {
+            return silence
+        }
+        let query: AMClient.AlertQuery = .including(matchers)
+        let alerts: [(labels: LabelSet, endsAt: Timestamp)] =
+            try await ask { () async throws(ClientError) in try await client.alerts(query) }
+            .map { alert in
+                (LabelSet(alert.labels.pairs.map { Label($0.name, $0.value) }), alert.endsAt.moment)
+            }
+        let endOfPages: Timestamp? = DefaultAcknowledgement.endOfPages(
+            alerts.filter { matchers.matches($0.labels) })
+        guard endOfPages != nil else { return silence }
+        // Count from the server's time. If this machine's clock were ahead, the policy would reject the end.
+        let limit = try await ask { () async throws(ClientError) in try await client.silenceLimit() }
+        silence.endsAt = APITime(
+            DefaultAcknowledgement.end(
+                from: limit.now, endOfPages: endOfPages, maxDuration: limit.maxDuration))
+        // An ordinary alert that has begun since the lookup must not be acknowledged for a day.
+        if !ofName.contains(where: { $0.op == .equal }) {
+            silence.matchers.append(APIMatcher(name: "alertname", value: ManualPage.alertname))
+        }
+        return silence
     }
 
     /// Some users may acknowledge only alerts with certain labels, such as `team`. Returns the values that

@@ -14,7 +14,8 @@ extension ToolCommand {
                 amtool page --status=ID
                 amtool page --resolve=ID
 
-            The page is the alert ManualPage. It is sent at once, and escalates until somebody resolves it or for a day.
+            The page is the alert ManualPage. It is sent at once, and escalates until somebody acknowledges it. It ends \
+            when somebody resolves it, or after a day.
             """,
             flags: [
                 .string(

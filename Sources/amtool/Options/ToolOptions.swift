@@ -31,6 +31,7 @@ struct ToolOptions {
     var showsSilenced = false
     var showsInhibited = false
     var showsUnprocessed = false
+    var isOnlyUnconfirmed = false
     var receiver = ""
     var generatorURL = ""
 

@@ -69,8 +69,12 @@ struct OutputFormats {
 // Alerts.
 extension OutputFormats {
     /// Tables are sorted by start, then by fingerprint.
-    func text(_ alerts: [APIAlert]) -> String {
+    /// - Parameter unconfirmed: The fingerprints of the unconfirmed alerts.
+    func text(_ alerts: [APIAlert], unconfirmed: Set<String> = []) -> String {
         if output == .json { return Self.list(alerts.map(\.json)) }
+        func stateCell(_ alert: APIAlert) -> FittedTable.Cell {
+            state(of: alert, isUnconfirmed: unconfirmed.contains(alert.fingerprint))
+        }
         let sorted = alerts.sorted { a, b in
             a.startsAt.moment == b.startsAt.moment
                 ? a.fingerprint < b.fingerprint : a.startsAt.moment < b.startsAt.moment
@@ -82,7 +86,7 @@ extension OutputFormats {
                         [
                             Self.cell(alert.labels["alertname"] ?? "", of: alert),
                             .init(date(alert.startsAt)),
-                            .init(alert.annotations["summary"] ?? ""), Self.state(alert),
+                            .init(alert.annotations["summary"] ?? ""), stateCell(alert),
                         ]
                     })
         }
@@ -93,7 +97,7 @@ extension OutputFormats {
                         Self.cell(Self.labelText(alert.labels), of: alert),
                         .init(Self.labelText(alert.annotations)),
                         .init(date(alert.startsAt)), .init(date(alert.endsAt)), .init(alert.generatorURL),
-                        Self.state(alert),
+                        stateCell(alert),
                     ]
                 })
     }
@@ -102,8 +106,17 @@ extension OutputFormats {
         FittedTable.Cell(text, TerminalStyle.style(ofSeverity: alert.labels["severity"] ?? ""))
     }
 
-    private static func state(_ alert: APIAlert) -> FittedTable.Cell {
-        FittedTable.Cell(alert.status.state, TerminalStyle.style(ofState: alert.status.state))
+    /// Only a terminal shows "unconfirmed", because scripts expect Alertmanager's states.
+    func state(of alert: APIAlert, isUnconfirmed: Bool) -> FittedTable.Cell {
+        var state: String = alert.status.state
+        if isUnconfirmed, width != nil { state = state == "active" ? "unconfirmed" : state + ", unconfirmed" }
+        return FittedTable.Cell(state, TerminalStyle.style(ofState: state))
+    }
+
+    /// What "unconfirmed" means for one alert.
+    /// - Parameter end: Nil if the server does not say when the alert resolves.
+    static func noLongerSent(resolvingAt end: String?) -> String {
+        "No longer sent. Resolves \(end.map { "at " + $0 } ?? "soon") unless it is sent again."
     }
 
     /// Formats pairs as `name="value"`, sorted as strings. Quotes within values are not escaped.

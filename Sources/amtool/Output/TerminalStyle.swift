@@ -44,8 +44,8 @@ struct TerminalStyle {
     static func style(ofState state: String) -> Style? {
         switch state {
         case "active": .red
-        case "unprocessed", "settling": .yellow
-        case "suppressed", "disabled": .faint
+        case "unprocessed", "unconfirmed", "settling": .yellow
+        case "suppressed", "suppressed, unconfirmed", "disabled": .faint
         case "ready": .green
         default: nil
         }

@@ -64,6 +64,23 @@ struct HandoverNoticeTests {
         #expect(AckLink(sent, sentAt: scene.now.wall) == nil)
     }
 
+    @Test(arguments: [
+        (1, 2, "1 alert fires and is not acknowledged. 2 more are"), (0, 1, "1 alert is"),
+        (0, 2, "2 alerts are"),
+    ])
+    func `it tells unconfirmed alerts from firing ones`(firing: Int, expired: Int, counts: String) throws {
+        var scene = EngineScene(idle: Self.settings())
+        scene.generatorURL = .prometheusURL
+        for number in 0..<firing + expired {
+            scene.post(["alertname": "A\(number)"], until: number < firing ? 900 : 200)
+        }
+        scene.advance(to: 300)
+        let notice = try #require(scene.notifications.last { $0.notification.reason == .handover })
+        let summary: String = try #require(notice.notification.alerts[0].annotations["summary"])
+        #expect(
+            summary.hasSuffix("UTC. \(counts) unconfirmed: no longer sent, but not resolved."), "\(summary)")
+    }
+
     @Test(
         arguments: [(290.0, 3_000.0, [3_290]), (290, 3_700, []), (310, 5, [300])] as [(Double, Double, [Int])]
     )

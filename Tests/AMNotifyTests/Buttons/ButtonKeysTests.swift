@@ -66,6 +66,35 @@ import Testing
         #expect(buttons == [isOn, isOn, false, false])
     }
 
+    @Test(
+        arguments: ["slack_configs: [{\(slack)", "telegram_configs: [{\(telegram)"],
+        ["", ", ack_duration: 1h"])
+    func `the button of a manual page says that it lasts, unless a duration is set`(
+        entry: String, keys: String
+    )
+        async throws
+    {
+        let loaded = try Self.load(
+            entry + ", ack_button: true\(keys)}]",
+            global: "slack_socket_token: xapp-1, telegram_bot_token: '1:bot'")
+        var page = Attempts.firing
+        page.labels = ["alertname": ManualPage.alertname, ManualPage.idLabel: "1"]
+        var lasts: [Bool] = []
+        for alerts in [[page], [page, Attempts.resolved], [page, Attempts.firing], [Attempts.firing]] {
+            var notification = OneAttempt.notification(
+                loaded.settings.receivers[0].integrations[0], isResolved: false)
+            notification.alerts = alerts
+            let context = IntegrationContext(
+                http: {
+                    Attempts.response(400, #"{"description":"lasts:\#($0.text.contains("until it ends"))"}"#)
+                },
+                readFile: { _ in .success([]) }, externalURL: "http://am", userAgent: "AM/1",
+                millisecondsLeft: { _ in 9_000 })
+            lasts.append("\(await loaded.deliver(notification, in: context).result)".contains("lasts:true"))
+        }
+        #expect(lasts == [keys.isEmpty, keys.isEmpty, false, false])
+    }
+
     @Test func `each app and bot has one connection, wherever its token is written`() throws {
         let (slack, telegram) = ("\(Self.slack), ack_button: true", "\(Self.telegram), ack_button: true")
         var sources = try Self.load(

@@ -224,6 +224,23 @@ import Testing
         #expect(chat.logged.count { $0.contains("--web.ack-key-file") } == 1)
     }
 
+    @Test(
+        arguments: [
+            ("", true, "until it ends", nil), ("", false, "for 1h", nil),
+            (", ack_duration: 1h", true, "for 1h", "duration=1h"),
+        ] as [(String, Bool, String, String?)])
+    func `ntfy's button says how long it lasts, and posts only a chosen duration`(
+        keys: String, isPage: Bool, label: String, form: String?
+    ) async throws {
+        let chat = try MockChat("ntfy", "ack_button: true" + keys)
+        await chat.attempt {
+            $0.ackURL = "http://am/ack/t"
+            if isPage { $0.alerts[0].labels = ["alertname": ManualPage.alertname, ManualPage.idLabel: "1"] }
+        }
+        let action = StrictService.json(chat.sent[0])["actions"]?[0]
+        #expect(action?["label"]?.string == "Acknowledge " + label && action?["body"]?.string == form)
+    }
+
     /// Each row has kind, status, body, the beginning of the outcome.
     private static let verdicts: [(String, Int, String, String)] = [
         ("dingtalk", 200, #"{"errcode":"0"}"#, "delivered"),

@@ -11,6 +11,7 @@ import termios
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -208,3 +209,43 @@ def test_a_full_disk_is_an_error_and_a_closed_pipe_is_not(shell: Shell) -> None:
             assert result.returncode == 1
             result = shell.run(line, closed.fileno())
             assert (result.returncode, result.stderr) == (0, "")
+
+
+def test_the_alerts_of_a_relabelled_rule_are_marked_and_cleared(
+    amtool: str, start_server: Callable[..., Server], tmp_path: Path
+) -> None:
+    server = start_server("{route: {receiver: nobody}, receivers: [{name: nobody}]}")
+    shell = Shell(amtool, f"http://127.0.0.1:{server.port}", tmp_path)
+    now = datetime.now(UTC)
+    alerts = [
+        {
+            "labels": {"alertname": name, "owner": owner},
+            "startsAt": (now - timedelta(minutes=10)).isoformat(),
+            "endsAt": (now + timedelta(seconds=seconds)).isoformat(),
+            "generatorURL": "http://127.0.0.1/graph?g0.expr=up",
+        }
+        # The server would resolve `Job` if it were asked to, because its end is far away.
+        for name, owner, seconds in [
+            ("Disk", "old", 8),
+            ("Disk", "new", 600),
+            ("Gone", "old", 8),
+            ("Job", "old", 7200),
+        ]
+    ]
+    assert server.json("POST", "/api/v2/alerts", json.dumps(alerts))[0] == 200
+    eventually(
+        "two alerts expire", lambda: shell.piped("alert explain").count("No longer sent") == 2, TIMEOUT
+    )
+    screen = shell.screen("alert query")
+    assert re.findall(r"(active|unconfirmed) *$", screen, re.MULTILINE).count("unconfirmed") == 2
+    assert "Note: 2 alerts are unconfirmed. No longer sent. They resolve by 20" in screen
+    assert "unconfirmed" not in shell.piped("alert query") + shell.screen("alert query owner=new")
+
+    relabelled = shell.run("alert resolve Disk")
+    assert (relabelled.returncode, relabelled.stdout) == (0, 'Resolved {alertname="Disk" owner="old"}\n')
+    assert "silence" not in relabelled.stderr
+    assert shell.piped("alert resolve --unconfirmed owner=old") == 'Resolved {alertname="Gone" owner="old"}\n'
+    assert sorted(one["labels"]["alertname"] for one in json.loads(shell.piped("alert -o json"))) == [
+        "Disk",
+        "Job",
+    ]

@@ -18,7 +18,8 @@ struct Ntfy: Integration {
     private let priority: MessageTemplate
     private let tags: MessageTemplate
     private let clickURL: MessageTemplate
-    /// How long an acknowledgement by the button lasts, or nil if there is no button.
+    private let hasButton: Bool
+    /// How long an acknowledgement by the button lasts, or nil for the server's default.
     private let ackDuration: GoDuration?
     private let warned = WarnedOnce()
 
@@ -29,7 +30,8 @@ struct Ntfy: Integration {
         priority = resources.text(section.priority)
         tags = resources.text(section.tags)
         clickURL = resources.text(section.clickURL)
-        ackDuration = section.ackButton ? section.buttonDuration : nil
+        hasButton = section.ackButton
+        ackDuration = section.buttonDuration
     }
 
     /// Returns why a topic is invalid, or nil if it is valid.
@@ -121,7 +123,7 @@ struct Ntfy: Integration {
     @inline(never)
     private func button(_ rendering: Rendering) -> JSONObject? {
         let notification = rendering.notification
-        guard let ackDuration, notification.reason != .handover,
+        guard hasButton, notification.reason != .handover,
             notification.needsAcknowledgement
         else { return nil }
         let testURL = rendering.context.ackBaseURL + AckLink.path + ButtonPress.testToken
@@ -134,11 +136,14 @@ struct Ntfy: Integration {
             }
             return nil
         }
+        let label: String =
+            ackDuration == nil && notification.firesOnlyManualPages
+            ? Notification.lastingButtonLabel
+            : "Acknowledge for " + (ackDuration ?? DefaultAcknowledgement.duration).prometheusText
         var action = JSONObject(sorting: [
-            ("action", "http"), ("body", "duration=" + ackDuration.prometheusText),
-            ("label", "Acknowledge for " + ackDuration.prometheusText), ("method", "POST"),
-            ("url", link),
+            ("action", "http"), ("label", label), ("method", "POST"), ("url", link),
         ])
+        if let ackDuration { action.text("body", "duration=" + ackDuration.prometheusText) }
         action.map("headers", [("Content-Type", "application/x-www-form-urlencoded")])
         action.bool("clear", true)
         return action

@@ -21,8 +21,9 @@ struct NtfySection: ChatSection {
     var clickURL = ""
     /// Whether the notification has a [button that acknowledges](on-call-rules.md#buttons) its alerts.
     var ackButton = false
-    /// How long an acknowledgement made with the button lasts, at most `24h`.
-    var buttonDuration = GoDuration.zero
+    /// How long an acknowledgement made with the button lasts, at most `24h`. Default: `1h`, or until a
+    /// manual page ends.
+    var buttonDuration: GoDuration?
 
     static let kind = "ntfy"
 
@@ -31,7 +32,6 @@ struct NtfySection: ChatSection {
         section.chat.title = BuiltIn.call("ntfy.default.title")
         section.chat.message = BuiltIn.call("ntfy.default.message")
         section.clickURL = BuiltIn.call("__alertmanagerURL")
-        section.buttonDuration = .hours(1)
         return section
     }
 
@@ -43,10 +43,11 @@ struct NtfySection: ChatSection {
         if entry.serverURL == nil { throw ConfigError("server_url must be configured") }
         try entry.topicKey.check(isRequired: true)
         if let fault = entry.topicKey.written.flatMap(Ntfy.fault) { throw ConfigError(fault) }
-        guard entry.buttonDuration > .zero, entry.buttonDuration <= AckLink.lifetime else {
+        guard let duration = entry.buttonDuration else { return }
+        guard duration > .zero, duration <= AckLink.lifetime else {
             throw ConfigError("ack_duration must be more than 0 and at most 24h")
         }
-        if !entry.ackButton, entry.buttonDuration != standard.buttonDuration {
+        if !entry.ackButton, duration != DefaultAcknowledgement.duration {
             throw ConfigError("ack_duration needs ack_button: true")
         }
     }
@@ -59,7 +60,7 @@ struct NtfySection: ChatSection {
         Field("tags", \.tags, .template),
         Field("click_url", \.clickURL, .template),
         Field("ack_button", \.ackButton, .bool),
-        Field("ack_duration", \.buttonDuration, .duration),
+        Field("ack_duration", \.buttonDuration, .optional(.duration)),
     ]
 
     var topicKey: SecretKey { SecretKey("topic", topic, file: topicFile) }

@@ -104,6 +104,7 @@ extension PushoverSection: IntegrationSection {
     }
 
     package var ackDuration: GoDuration? { button.ackDuration }
+    package var isAckDurationDefault: Bool { button.isDefaultDuration }
 
     private static func need(
         _ secret: Secret, _ file: String, _ name: String, _ fileName: String

@@ -11,11 +11,11 @@ package struct SlackButton: Sendable {
 
     package init(_ connection: AckConnection) { self.connection = connection }
 
-    static func attachment(token: String) -> JSONObject {
+    static func attachment(token: String, label: String) -> JSONObject {
         var button = JSONObject()
         button.text("type", "button")
         button.text("action_id", actionID)
-        button.map("text", [("type", "plain_text"), ("text", "Acknowledge")])
+        button.map("text", [("type", "plain_text"), ("text", label)])
         button.text("style", "primary")
         button.text("value", token)
         var block = JSONObject()
@@ -23,7 +23,7 @@ package struct SlackButton: Sendable {
         block.objects("elements", [button])
         var attachment = JSONObject()
         attachment.objects("blocks", [block])
-        attachment.text("fallback", "Acknowledge")
+        attachment.text("fallback", label)
         return attachment
     }
 

@@ -85,7 +85,9 @@ struct SlackLayout: Sendable {
         let post = rendering.message(messageText, "message_text")
         let shown = rendering.factsIfBlank(body, of: text, beside: [post] + attachment.attachmentContent)
         if shown != body { attachment = self.attachment(rendering.withoutReports, text: shown) }
-        let button = rendering.notification.buttonToken.map { [SlackButton.attachment(token: $0)] }
+        let button = rendering.notification.buttonToken.map {
+            [SlackButton.attachment(token: $0, label: rendering.notification.buttonLabel)]
+        }
         var message = SlackMessage(
             channel: rendering.optional(channel, "channel"),
             username: rendering.optional(username, "username"),

@@ -177,6 +177,7 @@ extension SlackSection: IntegrationSection {
     private var socketKey: SecretKey { SecretKey("socket_token", socketToken, file: socketTokenFile) }
 
     package var ackDuration: GoDuration? { button.ackDuration }
+    package var isAckDurationDefault: Bool { button.isDefaultDuration }
 
     private func check() throws(ConfigError) {
         switch blocks {

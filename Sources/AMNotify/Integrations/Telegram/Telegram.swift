@@ -172,7 +172,7 @@ package struct Telegram: ButtonIntegration {
         if threadID != 0 { body.text("message_thread_id", String(threadID)) }
         body.textIfAny("parse_mode", message.text.parseMode)
         if let token = notification.buttonToken {
-            body.value("reply_markup", TelegramPoll.keyboard(token: token))
+            body.value("reply_markup", TelegramPoll.keyboard(token: token, label: notification.buttonLabel))
         }
         if let id = message.repliesTo {
             var reply = JSONObject()

@@ -35,8 +35,8 @@ package struct TelegramPoll: Sendable {
     package init(_ connection: AckConnection) { self.connection = connection }
 
     /// The `reply_markup` of a message with the button.
-    static func keyboard(token: String) -> JSONValue {
-        let button = JSONValue.object([("text", .string("Acknowledge")), ("callback_data", .string(token))])
+    static func keyboard(token: String, label: String) -> JSONValue {
+        let button = JSONValue.object([("text", .string(label)), ("callback_data", .string(token))])
         return .object([("inline_keyboard", .array([.array([button])]))])
     }
 

@@ -81,6 +81,7 @@ extension TelegramSection: IntegrationSection {
     }
 
     package var ackDuration: GoDuration? { button.ackDuration }
+    package var isAckDurationDefault: Bool { button.isDefaultDuration }
 
     private func check() throws(ConfigError) {
         try button.check()

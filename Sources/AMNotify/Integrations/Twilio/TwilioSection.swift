@@ -71,6 +71,7 @@ extension TwilioSection: IntegrationSection {
 
     var sendResolved: Bool { wantsResolved ?? !isCall }
     var ackDuration: GoDuration? { button.ackDuration }
+    var isAckDurationDefault: Bool { button.isDefaultDuration }
     var medium: String { isCall ? IntegrationRef.callMedium : "text message" }
     var token: SecretKey { SecretKey("auth_token", authToken, file: authTokenFile) }
 

@@ -47,3 +47,10 @@ enum JSONText {
         JSONWriter.string(value, to: &out)
     }
 }
+
+extension JSONText {
+    /// The members that AMServer's own API adds to an unconfirmed alert, with a leading comma.
+    static func unconfirmedMembers(resolvingAt end: Timestamp) -> String {
+        #","unconfirmed":true,"resolvesAt":"\#(end.apiText())""#
+    }
+}

@@ -136,6 +136,15 @@ def send_inbound(node: Client) -> None:
     node.send("POST", OWN + "alerts/resolve", body={"fingerprints": fingerprints, "createdBy": "primary"})
 
 
+def let_expire(node: Client) -> None:
+    source = {"endsAt": moment(seconds=8), "generatorURL": "http://127.0.0.1/graph?g0.expr=up%3D%3D0"}
+    node.send("POST", V2 + "alerts", body=[alert("Deleted", "ci", **source)])
+    node.wait(OWN + "alerts?onlyUnconfirmed=true", lambda changes: changes["alerts"])
+    fingerprints = [one["alert"]["fingerprint"] for one in node.get(OWN + "explain?filter=alertname=Deleted")]
+    body = {"fingerprints": fingerprints, "createdBy": "primary", "onlyUnconfirmed": True}
+    node.send("POST", OWN + "alerts/resolve", body=body)
+
+
 def reload(node: Client) -> None:
     node.send("POST", "/-/reload")
     node.server.write("alertmanager.yml", "route: {receiver: nobody}")

@@ -39,9 +39,6 @@ UNSEEN = {
     # A day, 135 seconds or 15 seconds must pass.
     *("openLink 410", "checkLink 410", "acknowledgeByLink 410", "SilenceRecord.byServer"),
     "StreamEvent.data.now",
-    # The server must have been down for longer than the life of an alert.
-    "Explanation.unconfirmed",
-    "RoutedAlert.unconfirmed",
 }
 
 
@@ -98,6 +95,7 @@ def play(program, contract, stack):
     # A node that has started without its state does not know the alerts of the link.
     alone = start({}, "--cluster.listen-address=")
     alone.send("POST", link, 409)
+    alert_steps.let_expire(alone)
     on_call_steps.swap(alone)
     on_call_steps.page(alone)
     on_call_steps.lose_holiday(alone)
