@@ -273,6 +273,9 @@ static const unsigned char ui_js_frame_shortcuts_js[] = {
 static const unsigned char ui_js_main_js[] = {
 #embed "ui/js/main.js"
 };
+static const unsigned char ui_js_model_ack_duration_js[] = {
+#embed "ui/js/model/ack-duration.js"
+};
 static const unsigned char ui_js_model_address_js[] = {
 #embed "ui/js/model/address.js"
 };
@@ -407,6 +410,9 @@ static const unsigned char ui_js_model_story_js[] = {
 };
 static const unsigned char ui_js_model_target_names_js[] = {
 #embed "ui/js/model/target-names.js"
+};
+static const unsigned char ui_js_model_unconfirmed_js[] = {
+#embed "ui/js/model/unconfirmed.js"
 };
 static const unsigned char ui_js_model_urgency_js[] = {
 #embed "ui/js/model/urgency.js"
@@ -672,6 +678,7 @@ static const am_webui_file files[] = {
     {"js/frame/shortcut-list.js", "text/javascript; charset=utf-8", ui_js_frame_shortcut_list_js, sizeof ui_js_frame_shortcut_list_js},
     {"js/frame/shortcuts.js", "text/javascript; charset=utf-8", ui_js_frame_shortcuts_js, sizeof ui_js_frame_shortcuts_js},
     {"js/main.js", "text/javascript; charset=utf-8", ui_js_main_js, sizeof ui_js_main_js},
+    {"js/model/ack-duration.js", "text/javascript; charset=utf-8", ui_js_model_ack_duration_js, sizeof ui_js_model_ack_duration_js},
     {"js/model/address.js", "text/javascript; charset=utf-8", ui_js_model_address_js, sizeof ui_js_model_address_js},
     {"js/model/alert-query.js", "text/javascript; charset=utf-8", ui_js_model_alert_query_js, sizeof ui_js_model_alert_query_js},
     {"js/model/alert.js", "text/javascript; charset=utf-8", ui_js_model_alert_js, sizeof ui_js_model_alert_js},
@@ -717,6 +724,7 @@ static const am_webui_file files[] = {
     {"js/model/storm.js", "text/javascript; charset=utf-8", ui_js_model_storm_js, sizeof ui_js_model_storm_js},
     {"js/model/story.js", "text/javascript; charset=utf-8", ui_js_model_story_js, sizeof ui_js_model_story_js},
     {"js/model/target-names.js", "text/javascript; charset=utf-8", ui_js_model_target_names_js, sizeof ui_js_model_target_names_js},
+    {"js/model/unconfirmed.js", "text/javascript; charset=utf-8", ui_js_model_unconfirmed_js, sizeof ui_js_model_unconfirmed_js},
     {"js/model/urgency.js", "text/javascript; charset=utf-8", ui_js_model_urgency_js, sizeof ui_js_model_urgency_js},
     {"js/other-pages.js", "text/javascript; charset=utf-8", ui_js_other_pages_js, sizeof ui_js_other_pages_js},
     {"js/pages/alerts/ack-comment.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_ack_comment_js, sizeof ui_js_pages_alerts_ack_comment_js},

@@ -14,8 +14,9 @@ from deployment import Deployment, chromium
 from proxy import compressed_size
 from samples import many_alerts, many_silences
 from server_cost import alerts_refresh, on_call_tab
+from unconfirmed import await_unconfirmed, expiring, of_prometheus
 
-# What is measured, its unit, and its budgets with 5,000 and with 20,000 alerts.
+# What is measured, its unit, and its budgets with 5,000 alerts, firing or unconfirmed, and with 20,000.
 ALERT_CASES = {
     "size": ("files of the first screen, compressed", "kB", 150, 150),
     "paint": ("first paint", "ms", 300, 300),
@@ -96,9 +97,13 @@ def background_costs(page: Page, server: Deployment, count: int) -> dict[str, fl
     return {"update": median(updates), "heap": heap, "idle": 10 * (metric("TaskDuration") - before)}
 
 
-def measure_alerts(browser: Browser, count: int) -> dict[str, float]:
+def measure_alerts(browser: Browser, count: int, is_unconfirmed: bool = False) -> dict[str, float]:
     with Deployment() as server:
-        server.post_alerts(many_alerts(count))
+        if is_unconfirmed:
+            server.post_alerts(expiring([of_prometheus(one) for one in many_alerts(count)], lifetime=30))
+            await_unconfirmed(server, count)
+        else:
+            server.post_alerts(many_alerts(count))
         page, figures = open_page(browser, server.url)
         figures["key"] = typing_time(page, "host-123", "cluster=zone-2", "instance=host-4")
         figures |= background_costs(page, server, count)
@@ -136,8 +141,9 @@ def measure_slow_line(browser: Browser) -> list[float]:
 
 def main(factor: float) -> None:
     with chromium() as browser:
-        few, many, silences = (
+        few, expired, many, silences = (
             measure_alerts(browser, 5_000),
+            measure_alerts(browser, 5_000, is_unconfirmed=True),
             measure_alerts(browser, 20_000),
             measure_silences(browser),
         )
@@ -152,9 +158,11 @@ def main(factor: float) -> None:
             text = f"**{text}**"
         return f"{text} | {'' if budget is None else f'{budget:,}'}"
 
-    print("| | 5,000 alerts | budget | 20,000 alerts | budget |\n| --- | ---: | ---: | ---: | ---: |")
+    print("| | 5,000 alerts | budget | 5,000 unconfirmed | budget | 20,000 alerts | budget |")
+    print("| --- |" + " ---: |" * 6)
     for name, (title, unit, small, large) in ALERT_CASES.items():
-        print(f"| {title} | {cells(few[name], unit, small)} | {cells(many[name], unit, large)} |")
+        columns = ((few, small), (expired, small), (many, large))
+        print(f"| {title} | {' | '.join(cells(run[name], unit, budget) for run, budget in columns)} |")
     print("\n| | 10,000 silences | budget |\n| --- | ---: | ---: |")
     for name, (title, unit, limit) in SILENCE_CASES.items():
         print(f"| {title} | {cells(silences[name], unit, limit)} |")

@@ -1,5 +1,6 @@
 """What a filter of the history finds, in the web interface."""
 
+import json
 from contextlib import ExitStack
 
 from playwright.sync_api import Page, expect
@@ -32,6 +33,7 @@ def test_the_report_has_the_pages_that_nobody_answered(page: Page, cleanup: Exit
             ("Answered", "db", "critical"),
             ("Ended", "db", "critical"),
             ("Open", "web", "critical"),
+            ("Resolved", "web", "critical"),
             ("Warning", "web", "warning"),
         ]
     }
@@ -40,14 +42,16 @@ def test_the_report_has_the_pages_that_nobody_answered(page: Page, cleanup: Exit
         teams.await_record(f"kind=notification&filter=alertname={name}")
     teams.api("silences", acknowledgement("alertname=Answered"))
     teams.post_alerts([alert(labels["Ended"], end=0)])
+    resolution = json.dumps({"fingerprints": [teams.fingerprint(alertname="Resolved")], "createdBy": "web-1"})
+    assert teams.server.json("POST", "/api/amserver/v1/alerts/resolve", resolution)[0] == 200
     teams.await_record("kind=silence")
-    teams.await_record("kind=alert&status=resolved")
+    for name in ("Ended", "Resolved"):
+        teams.await_record(f"kind=alert&status=resolved&filter=alertname={name}")
     visit(page, teams.url, "history?view=report&range=1h")
-    shows(page, ".report", "2 of 3 critical incidents were never acknowledged or silenced; 1 of them had not")
+    never = "never acknowledged, silenced, escalated or resolved by hand"
+    shows(page, ".report", f"2 of 4 critical incidents were {never}; 1 of them had not")
     for name, count in {"never": "2", "db-1": "1", "Warning": "0"}.items():
         row = page.get_by_role("row").filter(has=page.get_by_role("rowheader", name=name, exact=True))
         expect(row.get_by_role("cell").first).to_have_text(count)
     visit(page, teams.url, "history?view=report&range=1h&filter=@receiver=db-1")
-    expect(page.locator(".report")).to_contain_text(
-        "1 of 2 critical incidents was never acknowledged or silenced."
-    )
+    expect(page.locator(".report")).to_contain_text(f"1 of 2 critical incidents was {never}.")

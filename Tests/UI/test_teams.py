@@ -91,8 +91,10 @@ def test_one_team_pages_the_other_and_follows_the_page(
     shows(page, "#details", "Paged by developer@example.org.")
     expect(page.locator("main")).not_to_contain_text(re.compile(r"team\W*db|__amserver"))
     type_text(page.get_by_label("Comment for the acknowledgement"), "Failing over")
-    click(page.locator("#details"), "Acknowledge")
-    shows(page, ".toast", "acknowledged")
+    assert_fits_a_phone(page)
+    click(page.locator("#details"), "Acknowledge until it ends")
+    shows(page, ".toast", "acknowledged until it ends")
+    assert teams.silences()[0]["endsAt"] > teams.api("alerts?filter=alertname=ManualPage")[0]["endsAt"]
     visit(page, teams.proxy.url, "alerts?receiver=db-1")
     shows(page, ".sent-group", "Paged by developer@example.org.")
     assert page.locator(".sent-group").inner_text().count("Checkout is <b>slow</b>") == 1
@@ -116,7 +118,7 @@ def test_only_their_team_answers_a_page_to_a_person(page: Page, teams: Deploymen
     sign_in(page, teams, "developer", link)
     shows(page, "#details", "for db-2", "You may silence and acknowledge only")
     sign_in(page, teams, "dba", link)
-    click(page.locator("#details"), "Acknowledge")
+    click(page.locator("#details"), "Acknowledge until it ends")
     shows(page, ".toast", "acknowledged")
     expect(page.locator("#details").get_by_role("button", name="Silence")).to_have_count(0)
     click(page.locator("#details"), "Resolve")

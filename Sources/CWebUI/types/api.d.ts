@@ -21,6 +21,7 @@ interface ApiAlert {
   status: { silencedBy: string[]; inhibitedBy: string[]; mutedBy?: string[] };
   routes?: number[];
   unconfirmed?: boolean;
+  resolvesAt?: string;
 }
 
 interface ApiAlertGroup {

@@ -1,4 +1,4 @@
-// The figures of the report. `HistoryPagesTests` has the same cases of pages for amtool.
+// The figures of the report. `HistoryPagesTests` reads the same cases of pages for amtool.
 
 import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
@@ -6,10 +6,10 @@ import { buildReport } from "../../../Sources/CWebUI/ui/js/model/report.js";
 import { ackExpectation } from "../../../Sources/CWebUI/ui/js/model/schedule-pages.js";
 import { Calendar } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
 import { DAY, MINUTE } from "../../../Sources/CWebUI/ui/js/text/duration.js";
+import pageCounts from "../../Vectors/pages/counts.json" with { type: "json" };
 import { ackRecord, firedRecords, NOON, STANDARD_SCALE, sentRecord } from "./samples.js";
 
 const DISK = { alertname: "Disk", severity: "page" };
-const DOWN = { alertname: "Down", severity: "critical" };
 const LOAD = { alertname: "Load", severity: "warning" };
 
 /**
@@ -52,35 +52,6 @@ test("the report counts noise, pages by night and the time to acknowledge", () =
 
 /** @type {Partial<NotificationRecord>} */
 const CALL = { integration: "twilio[0]", reason: "not acknowledged" };
-/** @type {[string, NotificationRecord[], number, number][]} */
-const PAGINGS = [
-  ["a second channel", [sentRecord(0, DISK, { integration: "twilio[1]" })], 1, 0],
-  ["the person's own call", [sentRecord(15, DISK, CALL)], 1, 0],
-  ["a notice", [sentRecord(30, DISK, { reason: "acknowledged" })], 1, 0],
-  ["the chat's copy", [sentRecord(0, DISK, { receiver: "chat" })], 1, 0],
-  ["the watchdog", [sentRecord(60, { ...DISK, alertname: "Watchdog" })], 1, 0],
-  ["a second group at once", [sentRecord(1, LOAD)], 1, 0],
-  ["a repeat", [sentRecord(20, DISK)], 2, 0],
-  [
-    "a step by two channels",
-    [
-      sentRecord(15, DISK, { receiver: "all", reason: "not acknowledged" }),
-      sentRecord(20, DISK, { ...CALL, receiver: "all" }),
-    ],
-    2,
-    1,
-  ],
-];
-for (const [name, more, pages, escalations] of PAGINGS) {
-  test(`a page and ${name} are ${pages} in the report`, () => {
-    const { days, names } = reportOf([sentRecord(0, DISK), ...more], { members: ["pager"] });
-    deepEqual([days[0].day, names[0].escalations], [pages, escalations]);
-    deepEqual(
-      names.filter((one) => one.name === "Watchdog"),
-      [],
-    );
-  });
-}
 
 test("one press is one acknowledgement, and a missed call is no failure", () => {
   const records = [
@@ -95,39 +66,43 @@ test("one press is one acknowledgement, and a missed call is no failure", () => 
 
 const CHAT = { receiver: "chat", integration: "slack[0]" };
 
-/** @param {HistoryRecord[]} records */
-function pageRows(records) {
-  const { names, receivers } = reportOf(records, { members: ["pager"] });
-  return [
-    ...names.map(({ name, pages, notifications }) => `${name} ${pages} ${notifications}`),
-    ...receivers.map(({ name, pages, delivered }) => `${name} ${pages} ${delivered}`),
-  ];
+/**
+ * @param {{minute: number, name?: string, severity?: string, status?: string, receiver?: string, integration?: string,
+ *   reason?: string}} sent
+ */
+function countedRecord({ minute, name = "Disk", severity = "critical", status = "firing", ...more }) {
+  const record = sentRecord(
+    minute,
+    { alertname: name, severity },
+    { receiver: "engineer", integration: "twilio[0]", ...more },
+  );
+  return { ...record, alerts: record.alerts.map((alert) => Object.assign(alert, { status })) };
 }
 
-test("messages within ten minutes are one page, which counts for each of their names", () => {
-  const records = [sentRecord(0, DISK), sentRecord(9, DOWN), sentRecord(10, DISK)];
-  deepEqual(pageRows(records), ["Disk 2 2", "Down 1 1", "pager 2 3"]);
-});
-
-test("a copy is no page, but a step that rings is", () => {
-  const records = [
-    sentRecord(0, DISK),
-    sentRecord(0, DISK, { receiver: "tickets" }),
-    sentRecord(15, DISK, { ...CHAT, reason: "not acknowledged" }),
-    sentRecord(20, DISK, { ...CALL, receiver: "supervisor" }),
-  ];
-  deepEqual(pageRows(records), ["Disk 2 4", "pager 1 1", "supervisor 1 1", "chat 0 1", "tickets 0 1"]);
-});
-
-test("what pages ranks above what repeats in a chat", () => {
-  const records = [sentRecord(5, DISK), ...[0, 20, 40].map((minute) => sentRecord(minute, LOAD, CHAT))];
-  deepEqual(pageRows(records), ["Disk 1 1", "Load 0 3", "pager 1 1", "chat 0 3"]);
-});
+for (const { name, sent, rows } of pageCounts)
+  test(name, () => {
+    const { names, receivers, days } = reportOf(sent.map(countedRecord), {
+      members: ["engineer", "stand-in"],
+    });
+    deepEqual(
+      [
+        ...names.map((one) => `${one.name} ${one.pages} ${one.notifications} ${one.escalations}`),
+        ...receivers.map((one) => `${one.name} ${one.pages} ${one.delivered} ${one.escalations}`),
+      ],
+      rows,
+    );
+    deepEqual(
+      days[0].day,
+      receivers.reduce((sum, { pages }) => sum + pages, 0),
+    );
+  });
 
 const OTHER_DISK = { ...DISK, instance: "db2" };
 const ACK = ackRecord(5, "alertname=Disk");
 /** Disk pages at noon, and ends half an hour later. */
 const PAGED = [...firedRecords(0, 30, DISK), sentRecord(0, DISK)];
+const [DISK_END] = firedRecords(0, 30, DISK);
+const ESCALATED = { receiver: "all", reason: "escalated by eu-1" };
 
 /** @type {[string, HistoryRecord[], string][]} Unanswered, all, and unanswered ones that still fire. */
 const INCIDENTS = [
@@ -148,6 +123,29 @@ const INCIDENTS = [
   ["an acknowledgement", [...PAGED, ACK], "0 1 0"],
   ["an acknowledgement that expires", [...PAGED, ACK, sentRecord(25, DISK)], "0 1 0"],
   ["an acknowledgement that a link extends", [...PAGED, { ...ACK, action: "updated" }], "0 1 0"],
+  [
+    "a resolution by hand",
+    [{ ...DISK_END, annotations: { amserver_resolved_by: "eu-1" } }, ...PAGED.slice(1)],
+    "0 1 0",
+  ],
+  ["a timeout", [{ ...DISK_END, annotations: { amserver_ended: "timed out" } }, ...PAGED.slice(1)], "1 1 0"],
+  ["an escalation by hand", [...PAGED, sentRecord(5, DISK, ESCALATED)], "0 1 0"],
+  [
+    "an escalation to a chat that fails",
+    [...PAGED, sentRecord(5, DISK, { ...ESCALATED, ...CHAT, outcome: "failed" })],
+    "0 1 0",
+  ],
+  ["an escalation of other alerts", [...PAGED, sentRecord(5, LOAD, ESCALATED)], "1 1 0"],
+  [
+    "a new alert after an escalation",
+    [...PAGED, sentRecord(5, DISK, ESCALATED), sentRecord(20, OTHER_DISK)],
+    "1 2 1",
+  ],
+  [
+    "an escalation and a later silence of others",
+    [...PAGED, sentRecord(2, DISK, ESCALATED), ackRecord(5, "alertname=Down")],
+    "0 1 0",
+  ],
   ["a silence", [...PAGED, { ...ACK, annotations: {} }], "0 1 0"],
   ["a silence for later", [...PAGED, { ...ACK, annotations: {}, startsAt: ACK.endsAt }], "1 1 0"],
   [

@@ -9,6 +9,7 @@ import { serverUrl } from "../data/navigation.js";
 import { calendar, changeSettings, settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { equalMatchers, matcherToApi } from "../filter/matcher.js";
+import { lastsWithPages, untilPagesEnd, wantedAckDuration } from "../model/ack-duration.js";
 import { unique } from "../model/collections.js";
 import { describeRest } from "../model/explain.js";
 import { leadingGroup, membersOf, unacknowledged } from "../model/groups.js";
@@ -16,7 +17,7 @@ import { exactSelectors } from "../model/selectors.js";
 import { longestDuration } from "../model/silence-policy.js";
 import { nameAlerts } from "../model/target-names.js";
 import { isoTime } from "../text/calendar.js";
-import { formatDuration, SECOND } from "../text/duration.js";
+import { formatDuration } from "../text/duration.js";
 import { alertAsMarkdown, alertAsText, amtoolCommand } from "../text/export.js";
 import { joinPresent, plural } from "../text/words.js";
 import { copyMenu } from "./clipboard.js";
@@ -58,12 +59,12 @@ function postAcknowledgements(alerts, comment) {
   );
   const others = store.alerts.filter((alert) => !fresh.has(alert));
   const selectors = store.permission.divide([...fresh]).flatMap((part) => exactSelectors(part, others));
-  const wanted = settings.ackDuration * SECOND;
+  const start = now();
+  const wanted = wantedAckDuration(alerts, settings.ackDuration, start);
   const duration = [...selectors, ...renewable.map(({ matchers }) => matchers)].reduce(
     (least, matchers) => Math.min(least, store.longestFor(matchers)),
     wanted,
   );
-  const start = now();
   const end = start + duration;
   const creations = selectors.map(
     (matchers) => () =>
@@ -83,8 +84,9 @@ function postAcknowledgements(alerts, comment) {
         comment: comment || silence.raw.comment,
       }),
   );
+  const lasts = duration === wanted && lastsWithPages(alerts, settings.ackDuration);
   const done = joinPresent([
-    `${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`,
+    `${plural(alerts.length, "alert")} acknowledged ${lasts ? untilPagesEnd(alerts) : `for ${formatDuration(duration)}`}`,
     duration < wanted && "the most that max_duration allows",
     duration > longestDuration(store.policy) && "which overrides max_duration",
   ]);

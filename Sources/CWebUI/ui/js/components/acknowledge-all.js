@@ -6,6 +6,7 @@ import { h } from "../dom/h.js";
 import { unique } from "../model/collections.js";
 import { unacknowledged } from "../model/groups.js";
 import { formatNumber } from "../text/words.js";
+import { ackLabel } from "./alert-buttons.js";
 import { button } from "./controls.js";
 import { filterTerms } from "./filter-chips.js";
 
@@ -24,7 +25,9 @@ const openAlerts = (alerts) =>
  */
 export function acknowledgeFoundButton(shown) {
   const open = filterTerms().on.length ? openAlerts(shown) : [];
-  return open.length > 1 && button(`Acknowledge all ${formatNumber(open.length)}`, () => acknowledge(open));
+  return (
+    open.length > 1 && button(ackLabel(open, ` all ${formatNumber(open.length)}`), () => acknowledge(open))
+  );
 }
 
 /**
@@ -33,7 +36,7 @@ export function acknowledgeFoundButton(shown) {
  */
 export function acknowledgeSentButton(groups) {
   const open = groups.map(({ alerts }) => openAlerts(alerts)).filter((alerts) => alerts.length);
-  const label = `Acknowledge all ${formatNumber(open.length)} groups`;
+  const label = ackLabel(open.flat(), ` all ${formatNumber(open.length)} groups`);
   return (
     open.length > 1 &&
     h(

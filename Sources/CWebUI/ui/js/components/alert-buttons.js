@@ -2,10 +2,14 @@
 // nothing slides under a finger.
 
 import { acknowledge } from "../actions/alerts.js";
+import { now } from "../data/clock.js";
 import { address, navigate } from "../data/navigation.js";
+import { settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
+import { equalMatchers } from "../filter/matcher.js";
 import { unfinishedTerms } from "../filter/terms.js";
+import { lastsWithPages, untilPagesEnd, wantedAckDuration } from "../model/ack-duration.js";
 import { statesOfQuery } from "../model/alert-query.js";
 import { unacknowledged } from "../model/groups.js";
 import { isManualPage } from "../model/page-labels.js";
@@ -14,6 +18,19 @@ import { externalLink } from "./content.js";
 import { button, icon } from "./controls.js";
 import { filterTerms } from "./filter-chips.js";
 import { offersSignIn, signInLink } from "./sign-in.js";
+
+/**
+ * The text on a button that acknowledges these alerts. It says so if that lasts until manual pages end.
+ * @param {Alert[]} alerts
+ * @param {string} count such as " all 3"
+ */
+export function ackLabel(alerts, count = "") {
+  const lasts =
+    lastsWithPages(alerts, settings.ackDuration) &&
+    wantedAckDuration(alerts, settings.ackDuration, now()) <=
+      store.longestFor(equalMatchers(alerts[0].labels));
+  return `Acknowledge${count}${lasts ? ` ${untilPagesEnd(alerts)}` : ""}`;
+}
 
 /**
  * For those of a group's alerts that nobody has acknowledged, as far as they are the user's own.
@@ -32,7 +49,7 @@ export function acknowledgeButton(alerts, props, action = acknowledge) {
     own.length < firing
       ? ` ${formatNumber(open.length)} of ${formatNumber(firing)}`
       : `${open.length === firing ? " all" : " the other"} ${formatNumber(open.length)}`;
-  return button(`Acknowledge${firing > 1 ? count : ""}`, () => action(open), props);
+  return button(ackLabel(open, firing > 1 ? count : ""), () => action(open), props);
 }
 
 /**

@@ -27,7 +27,7 @@ export function escalateButton(alerts, groups) {
     store.routes[route]?.escalate?.some((step) => step.if !== "failed"),
   );
   if (!store.canAcknowledge || !store.has("escalate") || !hasSteps) return null;
-  const confirmed = own.filter(({ raw }) => !raw.unconfirmed);
+  const confirmed = own.filter(({ isUnconfirmed }) => !isUnconfirmed);
   const hasNext = groups.some(({ escalation }) =>
     escalation?.next.some((step) => !step.integration && step.if !== "failed"),
   );

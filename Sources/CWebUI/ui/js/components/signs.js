@@ -3,7 +3,7 @@
 import { h } from "../dom/h.js";
 import { withQuery } from "../model/address.js";
 import { countSeverities } from "../model/severity.js";
-import { formatNumber } from "../text/words.js";
+import { formatNumber, joinPresent } from "../text/words.js";
 import { icon } from "./controls.js";
 
 /**
@@ -17,9 +17,20 @@ export function severitySign({ level, color }, label, condition = "firing") {
 }
 
 /** @param {Alert} alert */
-export function alertSign({ severity, condition, isUnconfirmed }) {
-  const shown = isUnconfirmed ? "unconfirmed" : condition;
-  return severitySign(severity, `${severity.name}, ${shown}`, shown);
+export function alertSign({ severity, state, condition, isUnconfirmed }) {
+  if (!isUnconfirmed) return severitySign(severity, `${severity.name}, ${condition}`, condition);
+  const label = joinPresent([severity.name, condition !== "firing" && condition, "unconfirmed"]);
+  return severitySign(severity, label, state === "firing" ? "unconfirmed" : condition);
+}
+
+/**
+ * "5 unconfirmed" beside the count of a severity, which includes them. Nothing if there are none.
+ * @param {Alert[]} unconfirmed
+ * @param {Severity} severity
+ */
+export function unconfirmedCount(unconfirmed, severity) {
+  const count = unconfirmed.filter((alert) => alert.severity.name === severity.name).length;
+  return count > 0 && h("small.unconfirmed-count", ` (${formatNumber(count)}\u00a0unconfirmed)`);
 }
 
 /**

@@ -61,7 +61,10 @@ export class StormSummary {
     );
     const widths = names
       .slice(0, MOST_NAMES)
-      .map(({ lead, count }) => buttonWidth(`${formatNumber(count)} ${lead.name}`) + rem(1.25));
+      .map(
+        ({ lead, count, unconfirmed }) =>
+          buttonWidth(`${formatNumber(count)} ${lead.name}${unconfirmed && ` (${unconfirmed})`}`) + rem(1.25),
+      );
     const fitting = fittingCount(widths, room, room > rem(64) ? 1 : 2, buttonWidth("999 more names"));
     const toggle = () => {
       this.#isExpanded = !this.#isExpanded;
@@ -70,7 +73,7 @@ export class StormSummary {
       "p",
       names
         .slice(0, this.#isExpanded ? MOST_NAMES : fitting)
-        .map(({ key, lead, count }) =>
+        .map(({ key, lead, count, unconfirmed }) =>
           h(
             "button",
             { key, ...this.#filterProps("alertname", lead.labels.alertname ?? "") },
@@ -78,6 +81,7 @@ export class StormSummary {
             h("b", formatNumber(count)),
             " ",
             h("bdi.cut-off", lead.name),
+            unconfirmed && h("span.soft.unconfirmed-share", ` (${unconfirmed})`),
           ),
         ),
       this.#isExpanded &&

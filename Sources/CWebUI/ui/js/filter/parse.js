@@ -18,7 +18,7 @@ export const FIELDS = [
 ];
 
 const STATE_NAMES =
-  /^(firing|active|(un)?acknowledged|suppressed|silenced|inhibited|muted|pending|expired|resolved)$/;
+  /^(firing|active|(un)?acknowledged|unconfirmed|suppressed|silenced|inhibited|muted|pending|expired|resolved)$/;
 const DOUBLE_QUOTED = String.raw`"(?:\\.|[^"\\])*"`;
 const QUOTED = String.raw`${DOUBLE_QUOTED}|'(?:\\.|[^'\\])*'`;
 const OPERATOR = "=~|!~|!=|=|<|>";

@@ -17,6 +17,10 @@ export class Alert {
   /** When it appeared or changed visibly, if that was after the page loaded. */
   changedAt = 0;
   startsAt = 0;
+  /** Whether it has expired, and the server waits for its sender. It may be acknowledged or suppressed too. */
+  isUnconfirmed = false;
+  /** When an unconfirmed alert resolves unless it is sent again, or 0. */
+  resolvesAt = 0;
   /** Lowest for what needs attention most: firing, then severe, then not acknowledged. */
   priority = 0;
   /** Equal for alerts of one notification group that go to the same receivers. */
@@ -49,6 +53,8 @@ export class Alert {
     this.raw = raw;
     this.memberships = memberships;
     this.startsAt = Date.parse(raw.startsAt);
+    this.isUnconfirmed = Boolean(raw.unconfirmed);
+    this.resolvesAt = raw.resolvesAt ? Date.parse(raw.resolvesAt) : 0;
     this.receivers = unique(raw.receivers.map(({ name }) => name));
     this.groupKey = JSON.stringify([memberships[0]?.labels, this.receivers]);
     this.#searchText = "";
@@ -76,6 +82,7 @@ export class Alert {
   resolve() {
     this.state = "resolved";
     this.acknowledgement = undefined;
+    this.isUnconfirmed = false;
   }
 
   get annotations() {
@@ -89,11 +96,6 @@ export class Alert {
   /** The state, with acknowledged alerts told apart. */
   get condition() {
     return this.acknowledgement ? "acknowledged" : this.state;
-  }
-
-  /** Whether it needs somebody, unless it has expired and the server waits for its sender. */
-  get isUnconfirmed() {
-    return this.condition === "firing" && Boolean(this.raw.unconfirmed);
   }
 
   /** Whether it is critical and nobody has it. */
@@ -118,9 +120,14 @@ export class Alert {
    */
   field(name) {
     switch (name) {
-      case "state":
-        if (this.state !== "firing") return [this.state, "suppressed"];
-        return ["firing", "active", this.acknowledgement ? "acknowledged" : "unacknowledged"];
+      case "state": {
+        const states =
+          this.state === "firing"
+            ? ["firing", "active", this.acknowledgement ? "acknowledged" : "unacknowledged"]
+            : [this.state, "suppressed"];
+        if (this.isUnconfirmed) states.push("unconfirmed");
+        return states;
+      }
       case "receiver":
         // A notification links to the name of the participant or the step that got it.
         return unique([...this.receivers, ...this.memberships.flatMap(({ recipients }) => recipients ?? [])]);
@@ -142,8 +149,14 @@ export class Alert {
 }
 
 /**
+ * Among alerts of one priority, the unconfirmed ones come last.
  * @param {Alert} a
  * @param {Alert} b
  */
-export const byPriority = (a, b) =>
-  a.priority - b.priority || b.startsAt - a.startsAt || compareText(a.id, b.id);
+export const byNeed = (a, b) => a.priority - b.priority || Number(a.isUnconfirmed) - Number(b.isUnconfirmed);
+
+/**
+ * @param {Alert} a
+ * @param {Alert} b
+ */
+export const byPriority = (a, b) => byNeed(a, b) || b.startsAt - a.startsAt || compareText(a.id, b.id);

@@ -72,7 +72,7 @@ export function explainGroup(alert, group, calendar, open = 0, routes = []) {
   if (alert.condition !== "firing" && open)
     return [`${who} is still notified of ${plural(open, "other alert")} of this group.`];
   if (alert.condition !== "firing") return [`${who} is not notified while the alert is ${alert.condition}.`];
-  if (alert.raw.unconfirmed) return [`${who} gets no reminder while the alert is unconfirmed.`];
+  if (alert.isUnconfirmed) return [`${who} gets no reminder while the alert is unconfirmed.`];
   return [{ ...own, name: who }, ...others].map(({ name, integrations, failed, missed, place, toldAt }) => {
     if (integrations.length === 0) return `${name} has no integrations, so nothing is sent.`;
     if (failed) return `${name} cannot be notified by ${failed.by}: ${failed.error}`;

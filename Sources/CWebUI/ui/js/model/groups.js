@@ -1,6 +1,7 @@
 // Sorts and groups alerts for a list. Every alert is listed once, however many receivers it has.
 
 import { compareText, formatNumber, joinPresent } from "../text/words.js";
+import { byNeed } from "./alert.js";
 import { pickLabels } from "./labels.js";
 import { withoutBorrowed } from "./page-labels.js";
 
@@ -47,7 +48,7 @@ export class Group {
   }
 
   get worst() {
-    return this.alerts.reduce((worst, alert) => (alert.priority < worst.priority ? alert : worst));
+    return this.alerts.reduce((worst, alert) => (byNeed(alert, worst) < 0 ? alert : worst));
   }
 }
 

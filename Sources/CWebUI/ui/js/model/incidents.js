@@ -6,13 +6,13 @@ import { recordedSilences } from "./episodes.js";
 
 /**
  * @typedef {object} Incident
- * @property {boolean} isAnswered whether somebody acknowledged or silenced one of its alerts
+ * @property {boolean} isAnswered whether somebody acknowledged, silenced, escalated or resolved one of its alerts
  * @property {Map<string, Labels>} firing its alerts that have not ended, by fingerprint
  */
 
 /**
  * @param {import("./paging.js").PagingMessage[]} messages those that ask for an acknowledgement
- * @param {HistoryRecord[]} records with the alerts and silences
+ * @param {HistoryRecord[]} records with the alerts, the silences and the notifications
  */
 export function countIncidents(messages, records) {
   const log = new IncidentLog();
@@ -26,6 +26,11 @@ export function countIncidents(messages, records) {
       }),
     ),
     ...messages.map((message) => ({ at: message.at, apply: () => log.page(message) })),
+    ...records.flatMap((record) =>
+      record.kind === "notification" && record.reason?.startsWith("escalated by ")
+        ? { at: Date.parse(record.time), apply: () => log.answerAlerts(record.alerts) }
+        : [],
+    ),
     ...answersIn(records).map(({ at, silence }) => ({ at, apply: () => log.answer(silence) })),
   ];
   for (const { apply } of events.sort((a, b) => a.at - b.at)) apply();
@@ -60,11 +65,12 @@ class IncidentLog {
   #ended = new Set();
 
   /** @param {AlertRecord} record */
-  change({ fingerprint, endsAt }) {
+  change({ fingerprint, endsAt, annotations }) {
     if (!endsAt) {
       this.#ended.delete(fingerprint);
       return;
     }
+    if (annotations?.amserver_resolved_by) this.answerAlerts([{ fingerprint }]);
     this.#ended.add(fingerprint);
     this.#ofAlert.get(fingerprint)?.firing.delete(fingerprint);
     this.#ofAlert.delete(fingerprint);
@@ -75,7 +81,7 @@ class IncidentLog {
     for (const { fingerprint, labels } of alerts) {
       if (this.#ofAlert.has(fingerprint) || this.#ended.has(fingerprint)) continue;
       let incident = this.#waiting.get(groupKey);
-      if (!incident?.firing.size) {
+      if (!incident?.firing.size || incident.isAnswered) {
         incident = { isAnswered: false, firing: new Map() };
         this.incidents.push(incident);
         this.#waiting.set(groupKey, incident);
@@ -85,11 +91,21 @@ class IncidentLog {
     }
   }
 
+  /** @param {{fingerprint: string}[]} alerts that somebody has escalated or resolved */
+  answerAlerts(alerts) {
+    for (const { fingerprint } of alerts) {
+      const incident = this.#ofAlert.get(fingerprint);
+      if (incident) incident.isAnswered = true;
+    }
+  }
+
   /** @param {Silence} silence */
   answer(silence) {
     for (const [groupKey, incident] of this.#waiting) {
       const alerts = [...incident.firing];
-      incident.isAnswered = alerts.some(([id, labels]) => silence.matches(labels) && !silence.leavesOut(id));
+      incident.isAnswered ||= alerts.some(
+        ([id, labels]) => silence.matches(labels) && !silence.leavesOut(id),
+      );
       if (incident.isAnswered || alerts.length === 0) this.#waiting.delete(groupKey);
     }
   }

@@ -78,7 +78,7 @@ export function buildReport(shown, period, scale, calendar, source) {
         ({ record, reachesPerson }) =>
           reachesPerson && record.reason !== "some alerts resolved" && source.awaitsAck(record),
       ),
-      outcomes,
+      source.records,
     ),
     waits: taken.map(({ wait }) => wait),
     authors: [...countBy(taken, ({ author }) => author)].sort(

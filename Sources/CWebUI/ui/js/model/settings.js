@@ -29,7 +29,8 @@ export const DEFAULT_SETTINGS = {
   filter: "",
   silenceDuration: 7200,
   silenceWarningCount: 20,
-  ackDuration: 3600,
+  /** 0 leaves it to `wantedAckDuration`. */
+  ackDuration: 0,
   /** @type {string[]} */
   commentTemplates: [],
   /** @type {{pattern: string, url: string}[]} */

@@ -4,6 +4,7 @@ import { labelValue } from "../filter/matcher.js";
 import { compareText } from "../text/words.js";
 import { isHiddenLabel, tieRank } from "./label-order.js";
 import { sampleOf, tellsOfSource } from "./lines.js";
+import { unconfirmedShare } from "./unconfirmed.js";
 import { kindsByUrgency } from "./urgency.js";
 
 /** Up to this many alerts, the list itself is quickly read. */
@@ -17,7 +18,7 @@ const LEAST_SAMPLED_SHARE = 0.26;
 export const isStorm = (alerts) => alerts.length > SHORT_LIST;
 
 /**
- * The most urgent alert of each name and severity, with the number of such alerts.
+ * The most urgent alert of each name and severity, with the number of such alerts and their `unconfirmedShare`.
  * @param {Alert[]} alerts
  * @param {import("./urgency.js").KindOrder} order within a severity
  */
@@ -27,8 +28,9 @@ export function countNames(alerts, order) {
   );
   return Array.from(byName, ([key, kinds]) => ({
     key,
-    lead: kinds[0][0],
+    lead: kinds[0].find(({ isUnconfirmed }) => !isUnconfirmed) ?? kinds[0][0],
     count: kinds.reduce((sum, kind) => sum + kind.length, 0),
+    unconfirmed: unconfirmedShare(kinds.length === 1 ? kinds[0] : kinds.flat()),
   }));
 }
 

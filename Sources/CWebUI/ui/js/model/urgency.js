@@ -42,13 +42,26 @@ export const byTotalAge = (now) => (kinds) => {
 };
 
 /**
- * A kind is the alerts of one priority and one name.
+ * Splits items into those that are not unconfirmed and those that are, and leaves out an empty half.
+ * @template Item
+ * @param {Item[]} items
+ * @param {(item: Item) => boolean} isUnconfirmed
+ */
+const confirmedAndNot = (items, isUnconfirmed) =>
+  [items.filter((item) => !isUnconfirmed(item)), items.filter(isUnconfirmed)].filter((half) => half.length);
+
+/** @param {Alert[]} kind */
+const areUnconfirmed = (kind) => kind.every(({ isUnconfirmed }) => isUnconfirmed);
+
+/**
+ * A kind is the alerts of one priority and one name. Those that are all unconfirmed come last in their priority.
+ * They are ordered apart, or the storm of a deleted rule would take the place of a real one.
  * @param {Alert[]} alerts
  * @param {KindOrder} order
  */
 function kindsOf(alerts, order) {
   return [...Map.groupBy(alerts, ({ priority }) => priority).values()].flatMap((level) =>
-    order([...Map.groupBy(level, ({ name }) => name).values()]),
+    confirmedAndNot([...Map.groupBy(level, ({ name }) => name).values()], areUnconfirmed).flatMap(order),
   );
 }
 
@@ -63,21 +76,34 @@ export const kindsByUrgency = (alerts, order) =>
   );
 
 /**
+ * Moves the unconfirmed alerts of each priority to its end, so that none leads a group in which an alert as urgent
+ * still fires.
+ * @param {Alert[]} alerts those of one priority follow each other
+ */
+const unconfirmedLast = (alerts) =>
+  [...Map.groupBy(alerts, ({ priority }) => priority).values()].flatMap((level) =>
+    confirmedAndNot(level, ({ isUnconfirmed }) => isUnconfirmed).flat(),
+  );
+
+/**
  * The order on the board: that of the kinds, and within a kind the latest start first.
  * @param {Alert[]} alerts
  * @param {number} now
  */
 export const sortByUrgency = (alerts, now) =>
-  kindsByUrgency(alerts, byTotalAge(now)).flatMap((kind) => kind.sort((a, b) => b.startsAt - a.startsAt));
+  unconfirmedLast(
+    kindsByUrgency(alerts, byTotalAge(now)).flatMap((kind) => kind.sort((a, b) => b.startsAt - a.startsAt)),
+  );
 
 /**
  * The order on a receiver's page. Unlike on the board, an acknowledged alert stays with those of its severity.
  * @param {Alert[]} alerts by priority
  */
-export const rarestFirst = (alerts) => kindsOf(alerts, byRarity).flat();
+export const rarestFirst = (alerts) => unconfirmedLast(kindsOf(alerts, byRarity).flat());
 
 /**
- * Among equally urgent groups, each name gets its first place before any gets a second one.
+ * Among equally urgent groups, each name gets its first place before any gets a second one. The groups that an
+ * unconfirmed alert leads follow them all.
  * @template {{alerts: Alert[]}} Item
  * @param {Item[]} groups of alerts from `sortByUrgency` or `rarestFirst`
  */
@@ -86,8 +112,11 @@ export function namesFirst(groups) {
     groups,
     ({ alerts: [lead] }) => `${needOfAttention(lead)} ${lead.severity.rank}`,
   );
-  return [...levels.values()].flatMap((level) => {
-    const kinds = [...Map.groupBy(level, ({ alerts }) => alerts[0].name).values()];
+  const halves = [...levels.values()].flatMap((level) =>
+    confirmedAndNot(level, ({ alerts }) => alerts[0].isUnconfirmed),
+  );
+  return halves.flatMap((half) => {
+    const kinds = [...Map.groupBy(half, ({ alerts }) => alerts[0].name).values()];
     return [...kinds.map(([first]) => first), ...kinds.flatMap((kind) => kind.slice(1))];
   });
 }

@@ -4,7 +4,7 @@ import { timeText } from "../components/content.js";
 import { icon } from "../components/controls.js";
 import { filterTerms } from "../components/filter-chips.js";
 import { wholeLine } from "../components/line.js";
-import { alertSign, severitySign, swatch } from "../components/signs.js";
+import { alertSign, severitySign, swatch, unconfirmedCount } from "../components/signs.js";
 import { boldEms } from "../components/text-width.js";
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
@@ -15,9 +15,10 @@ import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { applyFilter, writeFilter } from "../filter/terms.js";
 import { unique } from "../model/collections.js";
-import { groupAlerts, unacknowledged } from "../model/groups.js";
+import { groupAlerts } from "../model/groups.js";
 import { groupTitle } from "../model/labels.js";
 import { countSeverities, severityCount } from "../model/severity.js";
+import { unconfirmedOf, unconfirmedShare } from "../model/unconfirmed.js";
 import { nameCounts, namesFirst, sortByUrgency } from "../model/urgency.js";
 import { roughDuration } from "../text/duration.js";
 import { formatNumber, isolateText, joinPresent, listWords, plural } from "../text/words.js";
@@ -42,18 +43,13 @@ export class BoardPage {
     const groups = namesFirst(groupAlerts(alerts, label ? [label] : null));
     const shown = fittingGroups(groups);
     const titled = new Set(shown.flatMap(({ alerts }) => namesakesOfWorst(alerts)));
-    const unconfirmed = firing.filter(({ isUnconfirmed }) => isUnconfirmed).length;
+    const unconfirmed = unconfirmedOf(firing);
     const problem = boardProblem(terms);
-    const counts = countSeverities(firing)
-      .slice(0, 3)
-      .map(([severity, count]) =>
-        h("span", { class: severity.level }, severitySign(severity), severityCount(severity, count)),
-      );
     return h(
       "div.board",
       h(
         "header",
-        h("h1", firing.length ? counts : "Alerts"),
+        h("h1", firing.length ? severityCounts(firing, unconfirmed) : "Alerts"),
         h("a.clock", { href: "#/alerts", title: "Leave the wall board" }, calendar.clock(now())),
         firing.some((alert) => !titled.has(alert)) &&
           h("p.name-counts", nameCounts(firing, MOST_COUNTED_NAMES)),
@@ -69,7 +65,12 @@ export class BoardPage {
             store.watchdog && h("span.good", icon("done"), store.watchdog.name),
             alerts.length > firing.length &&
               h("span", swatch("silenced"), `${formatNumber(alerts.length - firing.length)} suppressed`),
-            unconfirmed > 0 && h("span", icon("unconfirmed"), `${formatNumber(unconfirmed)} unconfirmed`),
+            unconfirmed.length > 0 &&
+              h(
+                "span",
+                icon("unconfirmed"),
+                `${formatNumber(unconfirmed.length)} unconfirmed: no longer sent`,
+              ),
             store.failures.length > 0 &&
               h(
                 "span.bad",
@@ -85,6 +86,23 @@ export class BoardPage {
     );
   }
 }
+
+/**
+ * @param {Alert[]} firing
+ * @param {Alert[]} unconfirmed those among them
+ */
+const severityCounts = (firing, unconfirmed) =>
+  countSeverities(firing)
+    .slice(0, 3)
+    .map(([severity, count]) =>
+      h(
+        "span",
+        { class: severity.level },
+        severitySign(severity),
+        severityCount(severity, count),
+        unconfirmedCount(unconfirmed, severity),
+      ),
+    );
 
 /**
  * Why the board cannot be trusted.
@@ -140,20 +158,26 @@ function tile(group) {
   const [worst] = alerts;
   const { title, subtitle, lead } = tileWords(group);
   const owner = worst.acknowledgement?.raw.createdBy;
-  const isUnconfirmed = worst.isUnconfirmed && unacknowledged(alerts).every((alert) => alert.isUnconfirmed);
-  const state = owner
-    ? [icon("acknowledged", "acknowledged by"), " ", isolateText(owner)]
-    : isUnconfirmed && [icon("unconfirmed"), " unconfirmed"];
+  const share = unconfirmedShare(alerts);
+  // The mark comes first, because a long name cuts the line.
+  const facts = [
+    share && [icon("unconfirmed"), ` ${share}`],
+    owner && [icon("acknowledged", "acknowledged by"), " ", isolateText(owner)],
+    subtitle,
+  ].filter(Boolean);
   return h(
     "article.tile",
-    { key, class: [lookOf(worst), owner && "acknowledged", isUnconfirmed && "unconfirmed"] },
+    { key, class: [lookOf(worst), owner && "acknowledged", worst.isUnconfirmed && "unconfirmed"] },
     alertSign(worst),
     h("b.tile-name", { style: { "--ems": boldEms(title) } }, title),
     h(
       "div.tile-text",
       h("p", lead && h("strong", `${lead}: `), wholeLine(store.lines.lineOf(worst), labels)),
     ),
-    h("span.place.cut-off", state, state && subtitle && " · ", subtitle),
+    h(
+      "span.place.cut-off",
+      facts.map((fact, index) => [index > 0 && " · ", fact]),
+    ),
     timeText(worst.startsAt, roughDuration(now() - worst.startsAt)),
   );
 }

@@ -143,11 +143,8 @@ function knownAlert(alert, facts) {
       pairs([
         ["Started", calendar.full(alert.startsAt)],
         ["Last received", timeText(alert.raw.updatedAt)],
-        alert.raw.unconfirmed
-          ? [
-              "Unconfirmed",
-              ["expired ", timeText(alert.raw.endsAt), ", and neither repeated nor resolved since"],
-            ]
+        alert.isUnconfirmed
+          ? ["Expired", timeText(alert.raw.endsAt)]
           : [
               "Resolves",
               [
@@ -223,7 +220,11 @@ function actionButtons(alert, facts) {
   return [
     h(
       "div.actions.handle",
-      acknowledgeButton(members, { class: "main" }, acknowledgeWithComment),
+      acknowledgeButton(
+        members,
+        { class: [!members.every(({ isUnconfirmed }) => isUnconfirmed) && "main"] },
+        acknowledgeWithComment,
+      ),
       store.canAcknowledge &&
         hasOthers &&
         button("Only this one", () => acknowledgeWithComment([alert]), {
@@ -234,7 +235,7 @@ function actionButtons(alert, facts) {
       silenceButton([alert]),
       host &&
         button(host.label.replace("This", "Silence"), () => navigate(listPrefill().choiceLink(host, alert))),
-      facts.isResolvable && resolveButton(alert),
+      (facts.isResolvable || alert.isUnconfirmed) && resolveButton(alert),
       store.canPage && pageId && button("Show delivery", () => followPage(pageId)),
       store.canPage && button("Page another team", () => pageAboutAlert(alert)),
       linkButtons(alert.annotations, alert.raw.generatorURL),

@@ -2,10 +2,11 @@
 
 import { ageText } from "../../components/content.js";
 import { timeScale } from "../../components/lane.js";
-import { severitySign } from "../../components/signs.js";
+import { severitySign, unconfirmedCount } from "../../components/signs.js";
 import { now } from "../../data/clock.js";
 import { awaitsFirstAlert, quietTitle } from "../../data/first-alert.js";
 import { lastDay, recentHistory } from "../../data/history.js";
+import { calendar } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { quoteIfNeeded } from "../../filter/terms.js";
@@ -13,6 +14,7 @@ import { withQuery } from "../../model/address.js";
 import { Memo } from "../../model/collections.js";
 import { countPerSlot, currentEpisode } from "../../model/episodes.js";
 import { countSeverities, severityCount } from "../../model/severity.js";
+import { resolveTime, unconfirmedOf } from "../../model/unconfirmed.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
 import { formatNumber } from "../../text/words.js";
 
@@ -39,6 +41,7 @@ export function headline() {
 }
 
 function severityLinks() {
+  const unconfirmed = unconfirmedOf(store.firing);
   return countSeverities(store.firing).map(([severity, count]) =>
     h(
       "a",
@@ -51,6 +54,7 @@ function severityLinks() {
         "span",
         formatNumber(count),
         h("span.word", severityCount(severity, count).slice(formatNumber(count).length)),
+        unconfirmedCount(unconfirmed, severity),
       ),
     ),
   );
@@ -67,8 +71,19 @@ function situation() {
   const latest = firing.reduce((a, b) => (b.startsAt > a.startsAt ? b : a));
   return [
     store.has("ack") && unacknowledgedNote(),
+    unconfirmedNote(),
     h("span.not-phone", "Latest: ", h("bdi", latest.name), ", ", ageText(latest.startsAt, " ago"), ". "),
     rest,
+  ];
+}
+
+function unconfirmedNote() {
+  const alerts = unconfirmedOf(store.firing);
+  if (alerts.length === 0) return null;
+  const href = withQuery("#/alerts", { filter: "@state=unconfirmed" });
+  return [
+    h("a", { href }, `${formatNumber(alerts.length)}\u00a0unconfirmed`),
+    `: no longer sent, ${alerts.length === 1 ? "resolves" : "resolve"} ${resolveTime(alerts, calendar)}. `,
   ];
 }
 

@@ -15,6 +15,7 @@ import { clamp, Memo, memoize } from "../../model/collections.js";
 import { currentEpisode } from "../../model/episodes.js";
 import { groupTitle, labelsKey, labelsText, pickLabels } from "../../model/labels.js";
 import { groupingMatchers } from "../../model/silence-scope.js";
+import { unconfirmedShare } from "../../model/unconfirmed.js";
 import { MINUTE } from "../../text/duration.js";
 import { formatNumber, joinPresent, plural } from "../../text/words.js";
 import { ackLine } from "./ack-line.js";
@@ -57,6 +58,7 @@ export function alertListView(list) {
           key: group.key,
           class: [
             worst.state === "firing" && `edge-${worst.severity.level}`,
+            worst.isUnconfirmed && "unconfirmed",
             list.rowCount(group) > 5 && "tall",
             list.rowHeight(group, row) < row && "lone",
           ],
@@ -126,6 +128,8 @@ function groupHeader(list, group) {
   const { title, subtitle } = groupTitle(group.labels);
   const isOpen = list.rowCount(group) > 0;
   const count = group.alerts.length > 1 && plural(group.alerts.length, "alert");
+  // A lone alert's row says it.
+  const unconfirmed = (count || !isOpen) && unconfirmedShare(group.alerts);
   return h(
     "div.group-head",
     h(
@@ -140,7 +144,7 @@ function groupHeader(list, group) {
         },
         h("b.cut-off", title),
         group.severity && severityWord(group.severity),
-        h("span.cut-off", joinPresent([subtitle, !isPhone() && count])),
+        h("span.cut-off", joinPresent([subtitle, !isPhone() && count, unconfirmed])),
       ),
     ),
     !isPhone() && [isNarrow() && notifiedPhrase(group), groupButtons(group)],
@@ -156,7 +160,7 @@ function groupButtons({ alerts, worst, labels, groupBy }) {
   const firing = alerts.filter(({ state }) => state !== "resolved");
   return h(
     "div.group-buttons",
-    acknowledgeButton(firing, { tabindex: -1, class: [!worst.isUrgent && "bare"] }),
+    acknowledgeButton(firing, { tabindex: -1, class: [(!worst.isUrgent || worst.isUnconfirmed) && "bare"] }),
     silenceButton(firing, groupingMatchers(labels, groupBy ?? []), { tabindex: -1, class: "bare" }),
   );
 }

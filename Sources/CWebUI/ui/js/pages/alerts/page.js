@@ -4,11 +4,12 @@ import { acknowledge, alertUrl } from "../../actions/alerts.js";
 import { copyText } from "../../actions/clipboard.js";
 import { extendSilences } from "../../actions/silences.js";
 import { acknowledgeFoundButton } from "../../components/acknowledge-all.js";
-import { listPrefill, mayReturn, noteIfForeign } from "../../components/alert-buttons.js";
+import { ackLabel, listPrefill, mayReturn, noteIfForeign } from "../../components/alert-buttons.js";
 import { emptyState } from "../../components/content.js";
 import { button, selectionBar, textButton } from "../../components/controls.js";
 import { FilterBox } from "../../components/filter-box.js";
 import { labelFilterProps } from "../../components/filter-chips.js";
+import { resolveUnconfirmedButton } from "../../components/resolve.js";
 import { StormSummary } from "../../components/storm-summary.js";
 import { showToast } from "../../components/toast.js";
 import { connection } from "../../data/connection.js";
@@ -81,8 +82,9 @@ export class AlertsPage {
     const selected = [...list.selected];
     const hasOwn = store.permission.own(selected).length > 0;
     const actions = [
-      hasOwn && store.canAcknowledge && button("Acknowledge", () => this.#acknowledge()),
+      hasOwn && store.canAcknowledge && button(ackLabel(selected), () => this.#acknowledge()),
       store.permission.forOneSilence(selected).length > 0 && button("Silence", () => this.#silence()),
+      resolveUnconfirmedButton(selected, () => list.selected.clear()),
       noteIfForeign(selected),
     ];
     return [
@@ -91,6 +93,7 @@ export class AlertsPage {
         "div.tools",
         this.#filter.view(store.alerts),
         acknowledgeFoundButton(shown),
+        this.#asksForUnconfirmed && resolveUnconfirmedButton(shown),
         silenceTheseButton(this.#filter.text, shown),
         stateSwitches(matching, states),
         layoutChoice(list),
@@ -107,6 +110,13 @@ export class AlertsPage {
       ),
       selectionBar(list.selected.size, actions, () => list.selected.clear()),
     ];
+  }
+
+  get #asksForUnconfirmed() {
+    return this.#filter.terms.some(
+      ({ kind, name, operator, value }) =>
+        kind === "field" && name === "state" && operator === "=" && value === "unconfirmed",
+    );
   }
 
   /** The focus goes into the details when they open, and back to their row when they close. */

@@ -8,7 +8,7 @@ import { alertSign, swatch } from "../../components/signs.js";
 import { boldEms } from "../../components/text-width.js";
 import { now } from "../../data/clock.js";
 import { address } from "../../data/navigation.js";
-import { settings } from "../../data/preferences.js";
+import { calendar, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { isPhone } from "../../dom/layout.js";
@@ -20,6 +20,7 @@ import { labelsText, pickLabels } from "../../model/labels.js";
 import { labelsBeside } from "../../model/lines.js";
 import { withoutBorrowed } from "../../model/page-labels.js";
 import { routesOfAlert } from "../../model/routes.js";
+import { noLongerSent, resolveTime } from "../../model/unconfirmed.js";
 import { roughDuration, SECOND } from "../../text/duration.js";
 import { isolateText } from "../../text/words.js";
 import { detailsLink } from "./details-link.js";
@@ -43,8 +44,9 @@ export function alertRow(list, group, alert, index, hasAckLine) {
     : { ...group.labels, ...list.lineLabels(group) };
   const line = store.lines.lineOf(alert);
   const note = !hasAckLine && conditionNote(alert);
+  const mark = alert.isUnconfirmed && unconfirmedMark(alert, Boolean(note));
   // A note on the state takes room from the text.
-  const room = list.room - (note && !isPhone() ? 30 : 0);
+  const room = list.room - (isPhone() ? 0 : (note || mark ? 30 : 0) + (mark ? 14 : 0));
   const hasName = !hasColumns && !group.labels.alertname;
   const { leading, further } = labelsBeside(
     line,
@@ -84,6 +86,7 @@ export function alertRow(list, group, alert, index, hasAckLine) {
         "div.labels",
         (list.isTable || !group.severity) && severityWord(alert.severity),
         leading.map((label) => labelButton(label)),
+        mark,
         note,
       ),
       h(
@@ -115,15 +118,22 @@ export function cursorProps(list, alert) {
   };
 }
 
+/**
+ * @param {Alert} alert
+ * @param {boolean} isShort whether the row also says who holds the alert
+ */
+function unconfirmedMark(alert, isShort) {
+  const end = isPhone() ? "" : `, resolves ${resolveTime([alert], calendar)}`;
+  return h(
+    "span.reason.unconfirmed-mark",
+    { title: noLongerSent([alert], calendar), class: [isShort && "short"] },
+    icon("unconfirmed"),
+    h("span.cut-off", isShort ? "unconfirmed" : `unconfirmed: no longer sent${end}`),
+  );
+}
+
 /** @param {Alert} alert */
 function conditionNote(alert) {
-  if (alert.isUnconfirmed)
-    return h(
-      "span.reason",
-      { title: "It has expired, and no sender has repeated or resolved it" },
-      icon("unconfirmed"),
-      h("span.cut-off", "unconfirmed, no reminders"),
-    );
   return (
     alert.condition !== "firing" &&
     h(

@@ -6,11 +6,13 @@ import { textButton } from "../../components/controls.js";
 import { openMenu } from "../../components/dialog.js";
 import { wholeLine } from "../../components/line.js";
 import { now } from "../../data/clock.js";
+import { calendar } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { labelsTest, matcherFromApi } from "../../filter/matcher.js";
 import { outsideIntervals } from "../../model/intervals.js";
 import { routesOfAlert } from "../../model/routes.js";
+import { noLongerSent } from "../../model/unconfirmed.js";
 import { formatDuration } from "../../text/duration.js";
 import { capitalize, isolateText, listWords } from "../../text/words.js";
 import { detailsLink } from "./details-link.js";
@@ -24,10 +26,24 @@ export function suppressions(alert, { rules, groups }) {
   const mutedBy = alert.raw.status.mutedBy ?? [];
   const outside = outsideIntervals(mutedBy, routesOfAlert(alert, store.routes));
   return [
+    alert.isUnconfirmed && unconfirmedBox(alert),
     alert.silences.map(silenceBox),
     inhibitedBy.map((id) => inhibitionBox(id, rules)),
     mutedBy.map((name) => intervalBox(name, outside.includes(name), groups)),
   ];
+}
+
+/** @param {Alert} alert */
+function unconfirmedBox(alert) {
+  return h(
+    "div.suppression.unconfirmed",
+    h("p", h("strong", "Unconfirmed. "), noLongerSent([alert], calendar)),
+    h(
+      "p.soft",
+      "Its rule may have been changed or deleted, or Prometheus may be restarting. ",
+      "If the problem is over, resolve it, so that the next failure pages.",
+    ),
+  );
 }
 
 /** @param {Silence} silence */

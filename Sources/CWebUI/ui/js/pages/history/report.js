@@ -205,7 +205,7 @@ function waitChart({ waits, authors, incidents }) {
 function unansweredSentence({ all, unanswered, stillFiring }) {
   const count = `${formatNumber(unanswered)} of ${plural(all, "critical incident")}`;
   const firing = stillFiring > 0 ? `; ${formatNumber(stillFiring)} of them had not ended yet` : "";
-  return `${count} ${unanswered === 1 ? "was" : "were"} never acknowledged or silenced${firing}.`;
+  return `${count} ${unanswered === 1 ? "was" : "were"} never acknowledged, silenced, escalated or resolved by hand${firing}.`;
 }
 
 /** @param {Report} report */

@@ -25,6 +25,7 @@ import { commonLabels, groupTitle } from "../../model/labels.js";
 import { labelsAfter, textsOf } from "../../model/lines.js";
 import { isManualPage } from "../../model/page-labels.js";
 import { isUnsent, recipientIn } from "../../model/sent.js";
+import { noLongerSent, unconfirmedOf } from "../../model/unconfirmed.js";
 import {
   capitalize,
   formatNumber,
@@ -61,6 +62,7 @@ export function sentGroupView(group, receiver, lines) {
     !isManualPage(first.labels) &&
     lines.lineOf(first).text !== summary.replace(/\s+/g, " ");
   const isFiring = alerts[0]?.state === "firing";
+  const isPressing = alerts[0]?.isUrgent && !alerts[0].isUnconfirmed && !isUnsent(group, receiver);
   const hidden = all.length - MOST_ENTRIES;
   const listed = all.slice(0, MOST_ENTRIES);
   const shared = isManualPage(first.labels) ? labels : { ...labels, ...commonLabels(all) };
@@ -74,7 +76,7 @@ export function sentGroupView(group, receiver, lines) {
     sentEntry(alert, lineOf(alert), { title, notOnLines, hasEnding: alerts.length > 0, isLone });
   return h(
     "section.sent-group",
-    { key, class: [isFiring && `edge-${first.severity.level}`] },
+    { key, class: [isFiring && `edge-${first.severity.level}`, alerts[0]?.isUnconfirmed && "unconfirmed"] },
     h("h2", title),
     h(
       "p.soft",
@@ -93,7 +95,7 @@ export function sentGroupView(group, receiver, lines) {
     hidden > 0 && alerts.length === 0 && h("p.soft", `and ${formatNumber(hidden)} more`),
     h(
       "div.actions.handle",
-      acknowledgeButton(alerts, { class: [alerts[0]?.isUrgent && !isUnsent(group, receiver) && "main"] }),
+      acknowledgeButton(alerts, { class: [isPressing && "main"] }),
       escalateButton(alerts, group.state ? [group.state] : []),
       isLone && stories.length > 0
         ? silenceResolvedButton(stories[0])
@@ -123,6 +125,7 @@ function sentEntry(alert, line, { title, notOnLines, hasEnding, isLone }) {
       { href: detailsLink(alert.id) },
       (alert.name !== title || isBlank) && h("span.name", alert.name),
       wholeLine(line, notOnLines),
+      "raw" in alert && alert.isUnconfirmed && h("span.ending", "unconfirmed: no longer sent"),
       !("raw" in alert) && hasEnding && h("span.ending", endingText(alert)),
     ),
     "raw" in alert
@@ -189,8 +192,8 @@ function standingList(group, receiver) {
  */
 function standingOf(group, receiver) {
   const { alerts, stories, state, sentAt } = group;
-  const unconfirmed = alerts.filter(({ isUnconfirmed }) => isUnconfirmed).length;
-  const open = unacknowledged(alerts).length - unconfirmed;
+  const unconfirmed = unconfirmedOf(alerts);
+  const open = unacknowledged(alerts).filter(({ isUnconfirmed }) => !isUnconfirmed).length;
   const held = alerts.filter(({ condition }) => condition !== "firing");
   const { failed, missed, place } = (state && recipientIn(state, receiver)) ?? {};
   const escalation = open > 0 && nextEscalation([state], calendar);
@@ -217,8 +220,8 @@ function standingOf(group, receiver) {
     ...commentRows(alerts.length > 0 ? alerts : stories),
     [
       icon("unconfirmed"),
-      unconfirmed > 0 &&
-        `${plural(unconfirmed, "alert is", "alerts are")} unconfirmed: expired, and neither repeated nor resolved since.`,
+      unconfirmed.length > 0 &&
+        `${plural(unconfirmed.length, "alert is", "alerts are")} unconfirmed. ${noLongerSent(unconfirmed, calendar)}`,
     ],
     [icon("waiting"), store.has("ack") && open > 0 && `${joinPresent([rest, escalation], ". It ")}.`],
     [
