@@ -105,13 +105,14 @@ struct AckPage {
             timeLeft != nil ? " class=\"unconfirmed\"" : isAcknowledged ? " class=\"held\"" : ""
         let age: String = AckNotice.written(now - (linked.since ?? now))
         let outlook: String =
-            timeLeft.map { "<p>\(AckPageAlerts.noLongerSent(count, resolvingIn: $0))</p>" } ?? ""
+            timeLeft.map { "<p class=\"summary\">\(AckPageAlerts.noLongerSent(count, resolvingIn: $0))</p>" }
+            ?? ""
         let chips = AckPageAlerts.chips(
             linked.groupLabels.labels.filter { $0.name != "alertname" && !LabelOrder.isHidden($0.name) })
         return """
             <header><p class="state"><i\(look) aria-hidden="true">!</i>
             <b class="bad">\(count) \(count == 1 ? "alert" : "alerts")\(state)</b>
-            \(unconfirmed.isEmpty ? "for \(age)" : "began \(age) ago") \(alerts.severity)</p>
+            \(unconfirmed.isEmpty ? "for \(age)" : "\(age) old") \(alerts.severity)</p>
             <h1>\(Self.text(title))</h1>\(alerts.summary)\(outlook)</header>
             \(noticeHTML)\(form(author, isAcknowledged: isAcknowledged))\(newer)\(chips)\(alerts.details)
             """

@@ -140,6 +140,7 @@ def let_expire(node: Client) -> None:
     source = {"endsAt": moment(seconds=8), "generatorURL": "http://127.0.0.1/graph?g0.expr=up%3D%3D0"}
     node.send("POST", V2 + "alerts", body=[alert("Deleted", "ci", **source)])
     node.wait(OWN + "alerts?onlyUnconfirmed=true", lambda changes: changes["alerts"])
+    assert len(node.get(OWN + "alerts?onlyUnconfirmed=true")["alerts"]) == 1
     fingerprints = [one["alert"]["fingerprint"] for one in node.get(OWN + "explain?filter=alertname=Deleted")]
     body = {"fingerprints": fingerprints, "createdBy": "primary", "onlyUnconfirmed": True}
     node.send("POST", OWN + "alerts/resolve", body=body)

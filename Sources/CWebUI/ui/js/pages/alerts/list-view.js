@@ -14,6 +14,7 @@ import { isNarrow, isPhone, widestName } from "../../dom/layout.js";
 import { clamp, Memo, memoize } from "../../model/collections.js";
 import { currentEpisode } from "../../model/episodes.js";
 import { groupTitle, labelsKey, labelsText, pickLabels } from "../../model/labels.js";
+import { isManualPage } from "../../model/page-labels.js";
 import { groupingMatchers } from "../../model/silence-scope.js";
 import { unconfirmedShare } from "../../model/unconfirmed.js";
 import { MINUTE } from "../../text/duration.js";
@@ -160,7 +161,10 @@ function groupButtons({ alerts, worst, labels, groupBy }) {
   const firing = alerts.filter(({ state }) => state !== "resolved");
   return h(
     "div.group-buttons",
-    acknowledgeButton(firing, { tabindex: -1, class: [(!worst.isUrgent || worst.isUnconfirmed) && "bare"] }),
+    acknowledgeButton(firing, {
+      tabindex: -1,
+      class: [(!worst.isUrgent || worst.isUnconfirmed) && "bare", isManualPage(worst.labels) && "of-page"],
+    }),
     silenceButton(firing, groupingMatchers(labels, groupBy ?? []), { tabindex: -1, class: "bare" }),
   );
 }
