@@ -184,16 +184,27 @@ extension Decoding {
 
     func addUnknownKey(_ name: String, at node: YAMLNode, in type: String) {
         let isAdvised = typeErrors.count < Self.maxSuggestedKeys
-        // In `{routing_key:KEY}`, the missing space makes the value a part of the key.
-        let key: Substring = name.prefix { $0 != ":" }
-        if name.utf8.count - key.utf8.count > Secret.minRedactedLength {
+        let keys = KeyAdvice(openSections)
+        // In `{routing_key:KEY}`, `{routing_key=KEY}` and `{routing_key KEY}`, the value is a part of the key. So
+        // cut the name at the first character that no field has, unless it is a misspelling like `send-resolved`.
+        let key: String = String(
+            name.unicodeScalars.prefix {
+                $0.isASCII && (Character($0).isLetter || Character($0).isNumber || $0 == "_")
+            })
+        let mayHoldSecret: Bool = name.utf8.count - key.utf8.count > Secret.minRedactedLength
+        if !mayHoldSecret || isAdvised && keys.isMisspelling(name) {
             return addTypeError(
-                node, "field \(key):\(Secret.mask) not found in type \(type)",
-                advice: "put a space after the colon")
+                node, "field \(name) not found in type \(type)",
+                advice: isAdvised ? keys.advice(for: name) : "")
         }
+        let isKnown: Bool = openSections.last?.contains(key) == true
+        // What does not look like a field may be the beginning of a secret, such as a UUID.
+        let isShown: Bool = isKnown || key.allSatisfy { $0.isLowercase || $0 == "_" }
+        let shown: String = isShown ? String(name.unicodeScalars.prefix(key.utf8.count + 1)) : ""
+        let advice: String = isKnown ? "put a colon and a space after the key" : ""
         addTypeError(
-            node, "field \(name) not found in type \(type)",
-            advice: isAdvised ? KeyAdvice(openSections).advice(for: name) : "")
+            node, "field \(shown)\(Secret.mask) not found in type \(type)",
+            advice: shown.hasSuffix(":") ? "put a space after the colon" : advice)
     }
 
     func addRepeatedKey(_ name: String, at node: YAMLNode, in type: String) {

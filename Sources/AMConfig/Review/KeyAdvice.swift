@@ -51,6 +51,12 @@ struct KeyAdvice {
         return (relative(of: key) ?? nearest(to: key)).map { "is it \($0)?" } ?? ""
     }
 
+    /// Whether `key` differs from a known key in so few bytes that they cannot be a secret.
+    func isMisspelling(_ key: String) -> Bool {
+        let word: String = key.lowercased()
+        return (known + outer.joined()).contains { EditDistance.between($0, word) <= 4 }
+    }
+
     /// Returns the only known key that differs from `key` by a prefix or suffix, such as `smtp_smarthost` for
     /// `smarthost` (or the reverse), or `repeat_interval` for `repeat`.
     private func relative(of key: String) -> String? {

@@ -135,4 +135,20 @@ struct PrintMaskTests {
         #expect(files.checked.explanation.contains("put a space after the colon"))
         #expect(!files.checked.explanation.contains("hunter"))
     }
+
+    @Test(arguments: [
+        ("routing_key=hunter2", "routing_key=<secret>"), ("routing_key hunter2", "routing_key <secret>"),
+        ("routing_key-hunter2", "routing_key-<secret>"), ("routing_key = hunter2:x", "routing_key <secret>"),
+        ("routing_key：hunter2", "routing_key：<secret>"), ("routng_key;hunter2", "routng_key;<secret>"),
+        ("send-resolved: true", "send-resolved"), ("Send Resolved: true", "Send Resolved"),
+        ("repeat-interval: 1h", "repeat-<secret>"), ("routing_keys_2: a", "routing_keys_2"),
+        ("my-key: a", "my-key"), ("550e8400-hunter2", "<secret>"),
+    ])
+    func `an unknown name is cut at the first character that no field has, unless it is a misspelled field`(
+        entry: String, shown: String
+    ) {
+        let files = TeamFiles(added: ["a.yml": "receivers: [{name: a, pagerduty_configs: [{\(entry)}]}]"])
+        #expect(files.rejection?.hasSuffix("field \(shown) not found in type pagerduty.plain") == true)
+        #expect(!files.checked.explanation.contains("hunter"))
+    }
 }
