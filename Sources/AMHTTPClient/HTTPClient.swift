@@ -167,7 +167,9 @@ package final class HTTPClient: Sendable {
                 options, userAgent: request.headers["User-Agent"] ?? RequestLines.defaultUserAgent,
                 timeoutMilliseconds: request.timeoutMilliseconds)
         } catch {
-            return .failure(QueuedRequest.failure(of: request, error.kind, error.text))
+            var failure = QueuedRequest.failure(of: request, error.kind, error.text)
+            failure.lacksToken = true
+            return .failure(failure)
         }
         // The token takes precedence over every other authorization, including a user in the URL.
         request.headers.all.removeAll { $0.name.equalsIgnoringASCIICase("Authorization") }

@@ -171,6 +171,10 @@ import Testing
         shown["spans"] = String(decoding: services.spans.withLock { $0 }, as: UTF8.self)
         withExtendedLifetime(closed) {}
         for name in ["log", "spans"] { #expect(shown[name]?.contains(failure.error) == true, "\(name)") }
+        if failure == .rejectedClient {
+            #expect(shown["log"]?.contains("grant_type=") == true)
+            #expect(shown["spans"]?.contains("grant_type=") == false, "a span quotes the token endpoint")
+        }
         #expect(shown["events"]?.contains("alertCreated") == true)
         #expect(isLogged("humanizeDuration", "<secret>") == (failure == .template))
         for (name, text) in shown {

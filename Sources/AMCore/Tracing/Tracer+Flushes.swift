@@ -143,7 +143,8 @@ extension Tracer {
 
     mutating func deliveryEnded(_ flush: Flush, _ i: Int, at now: Timestamp) {
         guard var attempts = flushTraces[flush.number]?.attemptSpans.removeValue(forKey: i) else { return }
-        if case .failed(let text) = flush.deliveries[i].state { attempts.failure = text }
+        // Only the span of each attempt has its error, because it knows which errors may be exported.
+        if case .failed = flush.deliveries[i].state { attempts.failure = "notification failed" }
         finish(attempts, at: now)
     }
 

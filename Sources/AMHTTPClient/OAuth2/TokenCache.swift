@@ -54,6 +54,9 @@ final class TokenCache: Sendable {
     private static let margin: Int64 = 10
     /// The timeout of a fetch if the request has none, in milliseconds.
     private static let defaultTimeout = 30_000
+    /// The timeout of a request through the receiver's proxy. It is short, because a proxy may never respond for a
+    /// host that it cannot reach, and the next direct request waits meanwhile.
+    private static let fallbackLimit: GoDuration = .seconds(10)
     /// The maximum size of a response that is read.
     private static let maximumBytes = 1 << 20
 
@@ -96,12 +99,15 @@ final class TokenCache: Sendable {
                 let backgroundEnd: SteadyTime = SystemClock.steady() + backgroundLimit
                 let tokenRequest = TokenRequest(
                     options: options, secret: secret, userAgent: userAgent,
-                    deadline: UInt64(max(end, backgroundEnd).nanoseconds),
-                    callerDeadline: UInt64(end.nanoseconds))
+                    deadline: UInt64(max(end, backgroundEnd).nanoseconds))
                 let task: Task<Void, Never> = Tasks.start { await self.run(fetch, tokenRequest, send) }
                 if let outcome = await fetch.value(until: end) { return try outcome.get() }
-                // If this request was cancelled, the fetch's own deadline may be minutes away.
-                Tasks.start { if await fetch.value(until: backgroundEnd) == nil { task.cancel() } }
+                // If this request was cancelled, the fetch's own deadline may be minutes away. If it has timed out
+                // on a direct connection, the proxy still needs time to fetch the token for the next attempt.
+                let fallbackTime: GoDuration =
+                    Self.fallbackProxy(of: options) == nil ? .zero : Self.fallbackLimit
+                let cancelAt: SteadyTime = max(backgroundEnd, SystemClock.steady()) + fallbackTime
+                Tasks.start { if await fetch.value(until: cancelAt) == nil { task.cancel() } }
                 throw Self.interruption(of: options)
             }
         }
@@ -170,8 +176,6 @@ extension TokenCache {
         var userAgent: String
         /// The deadline of the fetch, in nanoseconds of the steady clock.
         var deadline: UInt64
-        /// The deadline of the request that began the fetch, which may be earlier.
-        var callerDeadline: UInt64
 
         /// Returns a redactor that hides the sent credentials, because an endpoint may echo them in its error
         /// response.
@@ -280,36 +284,39 @@ extension TokenCache {
         }
     }
 
-    /// Sends a token request. With `sharesProxy`, it first tries the receiver's proxy. If the token endpoint
-    /// cannot be reached that way, it tries again without a proxy. The first try gets only half of the
-    /// caller's time, because a proxy may never respond for a host that it cannot reach.
+    /// Sends a token request; an incomplete response is a failure. If the endpoint gives no response, it may be
+    /// behind the receiver's proxy.
     private func sendToEndpoint(
         _ request: OutgoingRequest, _ tokenRequest: TokenRequest, _ send: Send
     ) async throws(TransportFailure) -> IncomingResponse {
-        guard tokenRequest.options.sharesProxy else {
-            return try await Self.sendCompletely(request, by: tokenRequest.deadline, send).get()
+        var outcome = await Self.send(request, by: tokenRequest.deadline, send)
+        if case .failure(let failure) = outcome, failure.kind != .setup, !Task.isCancelled,
+            let fallback = Self.fallbackProxy(of: tokenRequest.options)
+        {
+            var proxied = request
+            proxied.options.proxy = fallback.proxy
+            proxied.options.proxyConnectHeaders = fallback.connectHeaders
+            // A redirect to plain HTTP would show the secret to the proxy.
+            proxied.options.followRedirects = false
+            let deadline = UInt64((SystemClock.steady() + Self.fallbackLimit).nanoseconds)
+            outcome = await Self.send(proxied, by: deadline, send).mapError { other in
+                var both = failure
+                let addition: String = "; through the proxy of http_config: \(other.cause)"
+                (both.text, both.cause) = (failure.text + addition, failure.cause + addition)
+                return both
+            }
         }
-        let now = SystemClock.uptime()
-        let half = now + (max(now, tokenRequest.callerDeadline) - now) / 2
-        let outcome = await Self.sendCompletely(request, by: half, send)
-        if Task.isCancelled || Self.isFromTokenEndpoint(outcome) { return try outcome.get() }
-        var direct = request
-        direct.options.proxy = .none
-        direct.options.proxyConnectHeaders = []
-        let other = await Self.sendCompletely(direct, by: tokenRequest.deadline, send)
-        // If both tries failed, report the one through the proxy, because the operator configured the proxy.
-        return try (Self.isFromTokenEndpoint(other) ? other : outcome).get()
+        let response = try outcome.get()
+        if let failure = response.bodyFailure { throw failure }
+        return response
     }
 
-    /// Whether a response comes from a token endpoint, and not from a proxy that cannot reach it.
-    /// Source: RFC 6749 §5.2.
-    private static func isFromTokenEndpoint(_ outcome: Result<IncomingResponse, TransportFailure>) -> Bool {
-        guard case .success(let response) = outcome else { return false }
-        return (200..<300).contains(response.status) || response.status == 400 || response.status == 401
+    /// Returns the receiver's proxy if the endpoint has HTTPS. Otherwise that proxy could read the client's secret.
+    private static func fallbackProxy(of options: OAuth2Options) -> OAuth2Options.FallbackProxy? {
+        (try? TargetURL(parsing: options.tokenURL))?.scheme == "https" ? options.fallbackProxy : nil
     }
 
-    /// Sends a token request; an incomplete response is a failure.
-    private static func sendCompletely(
+    private static func send(
         _ request: OutgoingRequest, by deadline: UInt64, _ send: Send
     ) async -> Result<IncomingResponse, TransportFailure> {
         var request = request
@@ -317,8 +324,7 @@ extension TokenCache {
         guard now < deadline else { return .failure(.init(.timeout, "context deadline exceeded")) }
         request.timeoutMilliseconds = max(1, Int((deadline - now) / 1_000_000))
         do throws(TransportFailure) {
-            let response = try await send(request)
-            return response.bodyFailure.map { .failure($0) } ?? .success(response)
+            return .success(try await send(request))
         } catch {
             return .failure(shown(error, for: request))
         }

@@ -70,9 +70,19 @@ package struct OAuth2Options: Sendable, Hashable {
     package var tls: HTTPClientOptions.TLS
     package var proxy: HTTPClientOptions.Proxy
     package var proxyConnectHeaders: [HTTPHeaderSetting]
-    /// Whether `proxy` is inherited from the requests that need the token. If the token endpoint cannot be
-    /// reached through that proxy, the client connects to it directly.
-    package var sharesProxy = false
+    /// The proxy of the requests that need the token, if `oauth2` names none. The client tries it only for an
+    /// HTTPS endpoint that gives no response to a direct request.
+    package var fallbackProxy: FallbackProxy?
+
+    package struct FallbackProxy: Sendable, Hashable {
+        package var proxy: HTTPClientOptions.Proxy
+        package var connectHeaders: [HTTPHeaderSetting]
+
+        package init(_ proxy: HTTPClientOptions.Proxy, connectHeaders: [HTTPHeaderSetting] = []) {
+            self.proxy = proxy
+            self.connectHeaders = connectHeaders
+        }
+    }
 
     package init(
         clientID: String, grant: Grant, tokenURL: String, scopes: [String] = [], parameters: [Parameter] = [],

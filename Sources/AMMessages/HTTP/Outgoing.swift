@@ -151,6 +151,8 @@ package struct TransportFailure: Error, Sendable, Equatable {
         case forgotten
     }
     package var kind: Kind
+    /// Whether the request was not sent, because no OAuth 2.0 token could be fetched for it.
+    package var lacksToken = false
     /// The message for the log. It has the same form as Alertmanager's, such as `Post "URL": dial tcp …:
     /// connect: connection refused`. Never contains a password or a key.
     package var text: String

@@ -75,13 +75,11 @@ extension HTTPClientOptions.Proxy {
 
 extension OAuth2Options {
     /// The client's options for `oauth2`.
-    /// - Parameter proxy: The proxy for the receiver. The token endpoint uses it too, unless `oauth2` has
-    ///   proxy settings of its own.
+    /// - Parameter proxy: The proxy for the receiver. It is the fallback for the token endpoint, unless `oauth2`
+    ///   has proxy settings of its own.
     init(
         _ settings: OAuth2Settings, proxy: ProxySettings, _ files: FileAccess
     ) throws(ConfigError) {
-        let isShared = settings.proxy == ProxySettings() && proxy != ProxySettings()
-        let usedProxy = isShared ? proxy : settings.proxy
         self.init(
             clientID: settings.clientID, grant: try Self.grant(settings), tokenURL: settings.tokenURL,
             scopes: settings.scopes,
@@ -89,9 +87,12 @@ extension OAuth2Options {
                 Parameter(name: $0.key, value: $0.value)
             },
             tls: try HTTPClientOptions.TLS(settings.tls, files),
-            proxy: HTTPClientOptions.Proxy(usedProxy),
-            proxyConnectHeaders: HTTPClientOptions.connectHeaders(usedProxy))
-        sharesProxy = isShared
+            proxy: HTTPClientOptions.Proxy(settings.proxy),
+            proxyConnectHeaders: HTTPClientOptions.connectHeaders(settings.proxy))
+        if settings.proxy == ProxySettings(), proxy != ProxySettings() {
+            fallbackProxy = FallbackProxy(
+                HTTPClientOptions.Proxy(proxy), connectHeaders: HTTPClientOptions.connectHeaders(proxy))
+        }
     }
 
     private static func grant(_ settings: OAuth2Settings) throws(ConfigError) -> Grant {

@@ -182,44 +182,66 @@ import Testing
         #expect(scopes(options) == ["c"])
     }
 
-    @Test func `a shared proxy that cannot reach the endpoint is bypassed`()
-        async
-    {
+    enum DirectOutcome: Sendable {
+        case status(Int)
+        case failure(TransportFailure.Kind)
+        case brokenBody
+    }
+
+    @Test(
+        arguments: [
+            ("https", .status(200), false), ("https", .status(403), false), ("https", .status(502), false),
+            ("https", .brokenBody, false), ("https", .failure(.setup), false),
+            ("http", .failure(.connection), false),
+            ("http", .failure(.timeout), false), ("https", .failure(.connection), true),
+            ("HTTPS", .failure(.timeout), true),
+        ] as [(String, DirectOutcome, Bool)])
+    func `the receiver's proxy is tried only for an HTTPS endpoint that gave no response`(
+        scheme: String, direct: DirectOutcome, usesProxy: Bool
+    ) async throws {
+        var options = OAuth2Options(
+            clientID: "c", grant: .clientCredentials(secret: .inline("s")), tokenURL: "\(scheme)://far/token")
+        options.fallbackProxy = OAuth2Options.FallbackProxy(.url("http://proxy", noProxy: ""))
+        let sent = Mutex<[OutgoingRequest]>([])
+        let token = try? await TokenCache().authorization(
+            options, userAgent: "a", timeoutMilliseconds: 600_000
+        ) { (request) throws(TransportFailure) in
+            sent.withLock { $0.append(request) }
+            var response = IncomingResponse(status: 200, body: Array(#"{"access_token":"t"}"#.utf8))
+            guard request.options.proxy == .none else { return response }
+            switch direct {
+            case .status(let status): response.status = status
+            case .failure(let kind): throw TransportFailure(kind, "failed")
+            case .brokenBody: response.bodyFailure = TransportFailure(.connection, "reset")
+            }
+            return response
+        }
+        let requests: [OutgoingRequest] = sent.withLock { $0 }
+        #expect(requests[0].options.proxy == .none && requests[0].timeoutMilliseconds > 400_000)
+        let proxied: [OutgoingRequest] = requests.filter { $0.options.proxy != .none }
+        #expect(proxied.count == (usesProxy ? 1 : 0))
+        guard usesProxy else { return }
+        #expect(token == "Bearer t")
+        #expect(proxied.allSatisfy { !$0.options.followRedirects && $0.timeoutMilliseconds <= 10_000 })
+    }
+
+    @Test func `a proxy that oauth2 names is the only way to the endpoint`() async {
         let server = LoopbackServer { _ in .respond(200, [], #"{"access_token":"t"}"#) }
         let open = LoopbackServer { _ in .respond(200, [], #"{"access_token":"p"}"#) }
         let (shut, lost) = (LoopbackServer { _ in .hangUp }, LoopbackServer { _ in .respond(502) })
         var found: [String] = []
-        for (proxy, isShared) in [(open, true), (shut, true), (lost, true), (shut, false), (lost, false)] {
+        for proxy in [open, shut, lost] {
             let client = HTTPClient()
             var options = Self.options(server)
             options.proxy = .url(proxy.url(), noProxy: "")
-            options.sharesProxy = isShared
             let before = server.received.count
             let response = try? await client.send(Self.post(server.url("/hook"), options))
             let seen = server.received[before...].map { $0.headers["Authorization"]?.prefix(8) ?? "" }
             found.append("\(response?.status ?? 0) \(seen)")
             client.stop(graceMilliseconds: 0)
         }
-        let direct = #"200 ["Basic Yy", "Bearer t"]"#
-        #expect(found == [#"200 ["Bearer p"]"#, direct, direct, "0 []", "0 []"])
+        #expect(found == [#"200 ["Bearer p"]"#, "0 []", "0 []"])
         for end in [server, open, shut, lost] { end.stop() }
-    }
-
-    @Test func `a shared proxy that does not respond leaves time for a request without it`() async throws {
-        var options = OAuth2Options(
-            clientID: "c", grant: .clientCredentials(secret: .inline("s")), tokenURL: "http://far/token")
-        options.proxy = .url("http://proxy", noProxy: "")
-        options.sharesProxy = true
-        let limits = Mutex<[Int]>([])
-        let token = try await TokenCache().authorization(
-            options, userAgent: "a", timeoutMilliseconds: 600_000
-        ) { (request) throws(TransportFailure) in
-            limits.withLock { $0.append(request.timeoutMilliseconds) }
-            if request.options.proxy != .none { throw TransportFailure(.timeout, "late") }
-            return IncomingResponse(status: 200, body: Array(#"{"access_token":"t"}"#.utf8))
-        }
-        #expect(token == "Bearer t")
-        #expect(limits.withLock { $0.count == 2 && $0[0] <= 300_000 && $0[1] > 300_000 })
     }
 
     @Test func `a signed assertion replaces the secret`() async throws {

@@ -26,11 +26,13 @@ import Testing
         var isFirstCancelled: Bool { wasCancelled.load(ordering: .relaxed) }
 
         /// Returns the token, or the text of the failure.
-        func token(within milliseconds: Int = 600_000, sharesProxy: Bool = false) async -> String {
+        func token(within milliseconds: Int = 600_000, hasProxy: Bool = false) async -> String {
             var options = OAuth2Options(
                 clientID: "c", grant: .clientCredentials(secret: .inline("s")),
-                tokenURL: "http://u:p@idp/token?k=v")
-            options.sharesProxy = sharesProxy
+                tokenURL: "\(hasProxy ? "https" : "http")://u:p@idp/token?k=v")
+            if hasProxy {
+                options.fallbackProxy = OAuth2Options.FallbackProxy(.url("http://proxy", noProxy: ""))
+            }
             do throws(TransportFailure) {
                 return try await cache.authorization(
                     options, userAgent: "a", timeoutMilliseconds: milliseconds
@@ -102,11 +104,16 @@ import Testing
         }
     }
 
-    @Test func `a shared proxy gets half of the request's time, not of the limit`() async {
-        let endpoint = Endpoint()
+    @Test func `a fetch that has used up its time still tries the proxy`() async throws {
+        let endpoint = Endpoint(TokenCache(backgroundLimit: .zero))
+        let first = Task { await endpoint.token(hasProxy: true) }
+        try await pollWhile { endpoint.requests.isEmpty }
+        first.cancel()
+        _ = await first.value
+        async let later = endpoint.token(hasProxy: true)
         endpoint.firstSucceeds.fulfil(false)
-        #expect(await endpoint.token(sharesProxy: true) == "Bearer 2")
-        #expect(endpoint.requests[0] <= 300_000)
+        #expect(await later == "Bearer 2")
+        #expect(endpoint.requests.count == 2 && endpoint.requests[1] <= 10_000)
     }
 
     @Test func `after a reload, no request waits for an earlier fetch`() async throws {

@@ -84,7 +84,7 @@ import Testing
                 == "at most one of basic_auth password, password_file & password_ref must be configured")
     }
 
-    @Test func `the token endpoint uses the proxy of the receiver, unless it has its own`() throws {
+    @Test func `the proxy of the receiver is the fallback of a token endpoint without its own`() throws {
         let token = "client_id: me, token_url: 'http://far/t'"
         let table: [(String, HTTPClientOptions.Proxy)] = [
             ("proxy_url: 'http://p:1', no_proxy: x, oauth2: {\(token)}", .url("http://p:1", noProxy: "x")),
@@ -106,8 +106,9 @@ import Testing
                 Issue.record("no tokens: \(text)")
                 return
             }
-            #expect(tokens.proxy == expected)
-            #expect(tokens.sharesProxy == (expected != .none && !text.contains("q:2")))
+            let isInherited: Bool = expected != .none && !text.contains("q:2")
+            #expect(tokens.proxy == (isInherited ? HTTPClientOptions.Proxy.none : expected))
+            #expect(tokens.fallbackProxy?.proxy == (isInherited ? expected : nil))
         }
     }
 }
