@@ -66,6 +66,14 @@ import Testing
         #expect(
             try await Self.json(member, "/api/v2/status")["cluster"]?["peers"]?[1]?["name"]?.string == "~a")
         #expect(try await shadow.metric(#"amserver_shadow_notifications_total{outcome="same"}"#) ?? 0 > 0)
+        for name in [
+            "notifications_total", "notification_requests_total", "notification_latency_seconds_count",
+        ] {
+            let series: String = #"alertmanager_\#(name){integration="webhook"}"#
+            #expect(try await shadow.metric(series) == 0)
+            #expect(try await member.metric(series) ?? 0 > 0)
+        }
+        #expect(try await !shadow.get("/metrics").text.contains(/last_success\w*\{receiver=/))
         let rejection = try await shadow.silence("X")
         #expect(rejection.status == 403 && rejection.text.contains("--shadow"))
         shadow.server.stop()

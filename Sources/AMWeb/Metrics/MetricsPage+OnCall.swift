@@ -10,7 +10,7 @@ extension MetricsPage {
         }
         for condition in EscalationStep.Condition.allCases {
             page.add(
-                MetricCatalogue.escalations, view.counters.escalations[condition] ?? 0,
+                MetricCatalogue.escalations, sent.escalations[condition] ?? 0,
                 ("if", condition.rawValue))
         }
         for schedule in view.settings.schedules {

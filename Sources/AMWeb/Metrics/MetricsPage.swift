@@ -105,8 +105,12 @@ struct MetricsPage {
         }
     }
 
+    /// The counters of what this node has sent. A shadow only rehearses, and its successes would hide production's
+    /// failures from a rule that takes the lowest share of failures in a job.
+    var sent: Counters { view.shadow == nil ? view.counters : Counters() }
+
     private func addNotifications(_ page: inout Exposition) {
-        let counts = view.counters.notifications
+        let counts = sent.notifications
         let used = usedReceivers.flatMap { $0.integrations.map(\.kind) }
         if options.namesReceivers {
             var seen: Set<Counters.Target> = []
@@ -147,7 +151,7 @@ struct MetricsPage {
             for integration in receiver.integrations where left > 0 {
                 let target = Counters.Target(integration: integration.kind, receiver: receiver.name)
                 guard seen.insert(target).inserted,
-                    let last = view.counters.notifications[target]?.lastSuccess, !last.isZero
+                    let last = sent.notifications[target]?.lastSuccess, !last.isZero
                 else { continue }
                 page.add(
                     MetricCatalogue.lastSuccess, Double(last.seconds) + Double(last.nanoseconds) / 1e9,
