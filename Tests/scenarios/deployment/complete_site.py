@@ -23,12 +23,14 @@ RULE = """
 
 
 class Site:
+    rule = RULE
+
     def __init__(self, machine: Machine, amserver: str, amtool: str) -> None:
         self.machine, self.amserver, self.amtool = machine, amserver, amtool
         self.provider = machine.enter_context(IdentityProvider())
         self.outside = machine.enter_context(Webhooks())
         self.twilio = machine.enter_context(Twilio("completed"))
-        listeners = "https", "server", "second", "proxy", "ntfy", "smtp", "mailpit"
+        listeners = "https", "server", "proxy", "ntfy", "smtp", "mailpit"
         self.ports = {name: free_port() for name in listeners}
         # Two names for one port, as in the example.
         self.url = f"https://localhost:{self.ports['https']}"
@@ -38,12 +40,12 @@ class Site:
         self.make_secrets()
         self.start_ntfy()
         self.start_mailpit()
-        self.start_server()
-        self.start_proxy()
-        machine.start_nginx(self.ports["https"], self.example("nginx.conf"))
-        machine.write("prometheus/watchdog.yml", self.example("watchdog.yml") + RULE)
+        self.access_file = machine.write("amserver/access.yml", self.example("access.yml"))
+        self.configuration = machine.write("amserver/alertmanager.yml", self.example("alertmanager.yml"))
+        self.start_nodes()
+        machine.write("prometheus/watchdog.yml", self.example("watchdog.yml") + self.rule)
         machine.write("prometheus/rules.yml", (ROOT / "monitoring/rules.yml").read_text())
-        configuration = machine.write("prometheus/prometheus.yml", self.example("prometheus.yml"))
+        configuration = machine.write("prometheus/prometheus.yml", self.prometheus_file())
         self.prometheus = machine.start_prometheus("prometheus", configuration)
 
     def local_names(self) -> dict[str, str]:
@@ -58,7 +60,6 @@ class Site:
             "alerts.example.org": f"localhost:{self.ports['https']}",
             "ack.example.org": address["https"],
             "127.0.0.1:9093": address["server"],
-            "192.0.2.2:9093": address["second"],
             "127.0.0.1:4180": address["proxy"],
             "https://login.example.org": self.provider.url,
             "https://ntfy.example.org": "http://" + address["ntfy"],
@@ -113,13 +114,19 @@ class Site:
             *("--smtp-require-starttls", "--database=mail.db"),
         )
 
-    def start_server(self) -> None:
-        self.access_file = self.machine.write("amserver/access.yml", self.example("access.yml"))
-        self.configuration = self.machine.write("amserver/alertmanager.yml", self.example("alertmanager.yml"))
-        [assignment] = shlex.split(self.example("amserver.env").replace("\\\n", ""), comments=True)
+    def prometheus_file(self) -> str:
+        return self.example("prometheus.yml")
+
+    def start_nodes(self) -> None:
+        self.start_server("amserver", self.ports["server"], self.example("amserver.env"))
+        self.start_proxy()
+        self.machine.start_nginx(self.ports["https"], self.example("nginx.conf"))
+
+    def start_server(self, name: str, port: int, environment_file: str, *flags: str) -> None:
+        [assignment] = shlex.split(environment_file.replace("\\\n", ""), comments=True)
         self.machine.start(
-            *("amserver", self.ports["server"], self.amserver, f"--config.file={self.configuration}"),
-            *("--storage.path=data", *assignment.removeprefix("ARGS=").split()),
+            *(name, port, self.amserver, f"--config.file={self.configuration}"),
+            *(f"--storage.path={name}-data", *assignment.removeprefix("ARGS=").split(), *flags),
         )
 
     def start_proxy(self) -> None:

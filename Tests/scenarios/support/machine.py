@@ -108,19 +108,19 @@ class Machine(ExitStack):
         self.processes[name].kill()
         self.processes[name].wait()
 
-    def start_nginx(self, port: int, site: str) -> None:
+    def start_nginx(self, port: int, site: str, name: str = "nginx") -> None:
         """Serves a file of `conf.d`, in one process and with all its files in the folder."""
         kinds = ("client_body", "proxy", "fastcgi", "scgi", "uwsgi")
-        paths = "".join(f"{kind}_temp_path {self.folder}/nginx-{kind};" for kind in kinds)
+        paths = "".join(f"{kind}_temp_path {self.folder}/{name}-{kind};" for kind in kinds)
         main = self.write(
-            "nginx.conf",
+            f"{name}.conf",
             # The user is not changed in one process, but the default one must exist.
             "daemon off; master_process off; user root; error_log stderr warn;\n"
             "events { worker_connections 8192; }\n"
-            f"pid {self.folder}/nginx.pid;\n"
-            f"http {{ access_log /dev/stdout; {paths} include {self.write('site.conf', site)}; }}\n",
+            f"pid {self.folder}/{name}.pid;\n"
+            f"http {{ access_log /dev/stdout; {paths} include {self.write(name + '-site.conf', site)}; }}\n",
         )
-        self.start("nginx", port, "nginx", "-e", "stderr", "-c", main)
+        self.start(name, port, "nginx", "-e", "stderr", "-c", main)
 
     def start_prometheus(self, name: str, configuration: Path) -> str:
         """Returns its URL. It evaluates rules and repeats alerts every second."""
