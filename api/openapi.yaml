@@ -1357,6 +1357,7 @@ paths:
     get:
       operationId: getHealth
       summary: Check that the server is running (liveness)
+      description: A node with peers and empty storage answers 503 while it is not ready, for at most 15 seconds.
       tags: [Server]
       x-right: read
       responses:

@@ -34,9 +34,25 @@ package struct ClusterTLSSettings: Sendable, Hashable {
         }
         server.resolvePaths(in: directory)
         client.resolvePaths(in: directory)
+        // Alertmanager's example of mutual TLS has this policy, which admits a node without a certificate. If this
+        // node presents one, so do its peers with the same file, and theirs are verified already.
+        if server.clientAuthType == "VerifyClientCertIfGiven",
+            !client.certificateFile.isEmpty || !client.certificate.isEmpty
+        {
+            server.clientAuthType = Self.verifyingPolicy
+        }
         self.server = server
         self.client = client
     }
+
+    /// Whether only nodes with a certificate from the cluster's own CA can connect. Without such a CA, anybody
+    /// could get a certificate from one of the system's.
+    package var verifiesPeers: Bool {
+        server.clientAuthType == Self.verifyingPolicy
+            && !(server.clientCAFile.isEmpty && server.clientCA.isEmpty)
+    }
+
+    private static let verifyingPolicy: String = "RequireAndVerifyClientCert"
 
     private static let section = Section.bare(
         "cluster.TLSTransportConfig", zero: File(),

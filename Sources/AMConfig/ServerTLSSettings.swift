@@ -48,6 +48,15 @@ package struct ServerTLSSettings: Sendable, Hashable {
         clientCAFile = FilePath.join(directory, clientCAFile)
     }
 
+    /// Whether a client without a certificate is rejected.
+    package var requiresCertificate: Bool {
+        switch try? policy() {
+        case .requireAny?, .requireAndVerify?: true
+        case .request?, .verifyIfGiven?: clientAllowedNames != nil
+        default: false
+        }
+    }
+
     /// Whether the file configures TLS.
     package var isPresent: Bool {
         let texts = [certificate, certificateFile, keyFile, clientCA, clientCAFile, clientAuthType]

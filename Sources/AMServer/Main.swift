@@ -32,7 +32,7 @@ enum Program {
             case .print(let text):
                 write(text, on: 1)
                 return 0
-            case .run(let options, _): return serve(options)
+            case .run(let options, _, _): return serve(options)
             }
         } catch {
             write("\(name): error: \(error.text), try --help\n", on: 2)
@@ -46,7 +46,7 @@ enum Program {
             case .print(let text):
                 write(text, on: 1)
                 return 0
-            case .run(let options, _):
+            case .run(let options, _, _):
                 return finish(CheckConfigCommand(options: options, environment: .system()).run(), program)
             }
         } catch {
@@ -62,7 +62,7 @@ enum Program {
             case .print(let text):
                 write(text, on: 1)
                 return 0
-            case .run(let options, _):
+            case .run(let options, _, _):
                 return finish(TestReceiverCommand(options: options, environment: .system()).run(), program)
             }
         } catch {
@@ -77,7 +77,7 @@ enum Program {
             case .print(let text):
                 write(text, on: 1)
                 return 0
-            case .run(let options, _):
+            case .run(let options, _, _):
                 let command = ExportStateCommand(
                     options: options, isThere: { access($0, F_OK) == 0 }, now: SystemClock.now().wall)
                 return finish(command.run(), program)
@@ -94,7 +94,7 @@ enum Program {
             case .print(let text):
                 write(text, on: 1)
                 return 0
-            case .run(let options, _):
+            case .run(let options, _, _):
                 let outcome = BackupCommand(options: options).run()
                 for line in outcome.lines { write("\(program): \(line)\n", on: 2) }
                 return outcome.code

@@ -34,31 +34,36 @@ final class Server: Sendable {
         // reported.
         let options = try given.resolvingShadow()
         try options.checkIntervals()
+        let accessControl = try WebAccessControl.start(options, log: log)
+        let isNewClusterNode: Bool = options.isNewClusterNode()
+        let login: WebLock? = accessControl.login ?? (options.accessFile.isEmpty ? nil : .accessFile)
+        let admission = try ClusterAdmission(options.cluster, login: login, isNew: isNewClusterNode)
         let lock = RetainedLock()
         let journal = try SQLiteJournal.start(options, leavingLockTo: lock, log: log)
         // The wait for the lock must not shorten the delays that count from the start.
         let started = SystemClock.now()
         let inbox = Inbox()
         let cluster = try ClusterSetup.open(
-            options.cluster, inbox, at: started.wall, environment: ProcessEnvironment.trust, log: log)
+            options.cluster, admission, inbox, at: started.wall, environment: ProcessEnvironment.trust,
+            log: log)
         let file = ConfigurationFile(options, features, zones, log: log)
         let configuration = try file.loadFirst()
         let external = try ExternalURL.determine(
             options.externalURL, listen: options.listenAddresses.first ?? ":9093")
         let ackBaseURL = try ExternalURL.baseOfLinks(options.ackURL, external: external.url)
         let interface = try InterfaceSetup(options, zones: zones)
-        let accessControl = try WebAccessControl.start(options, log: log)
         let access = try AccessSetup(options, features, accessControl, log: log)
         let services = Services(
             options, features, sink, zones, externalURL: external.url, ackBaseURL: ackBaseURL,
             started: started)
         var listener = try HTTPServerConfiguration(services, accessControl)
-        if let cluster, let webLock = WebLock(options, accessControl, listener.listen) {
-            cluster.protect(webLock, options.cluster, log: log)
+        if let cluster {
+            admission.protect(cluster.transport, isWebLocal: listener.listen.allSatisfy(\.isLocal), log: log)
         }
 
         // Then start the engine. Notifications can be sent from here on.
         let engine = RunningEngine(services, inbox, journal, cluster, file, configuration)
+        if let cluster { admission.watch(accessControl, for: cluster.transport, engine.views, log: log) }
         let ackChannels = services.clients.map { AckChannels(engine, $0) }
         let reloader = Reloader { users in
             defer { ackChannels?.update() }
@@ -69,6 +74,7 @@ final class Server: Sendable {
         // Start the web server last.
         var webOptions = WebOptions(services, externalPath: external.path)
         webOptions.interface = interface.options(connections: listener.limits.connections)
+        if isNewClusterNode { webOptions.delayLiveness(from: started.steady) }
         let app = WebApp(webOptions, storage: engine.storage)
         let handler = RequestHandler(app, accessControl, services, engine, reloader)
         listener.bodyPolicy = { handler.bodyPolicy(of: $0) }

@@ -60,6 +60,13 @@ package struct WebOptions: Sendable {
     /// The value of `--alerts.per-alertname-limit`.
     package var perAlertnameLimit = 0
     @Indirect package var interface = InterfaceOptions()
+    /// Until when `/-/healthy` and `/` wait for the cluster's state, or nil if they never do.
+    private(set) var livenessDeadline: SteadyTime?
+
+    /// Lets `/-/healthy` and `/` fail while `/-/ready` does, for a node that has only its peers' state to start with.
+    /// Charts and operators use these paths for readiness, and stop the next pod as soon as they pass. The wait is
+    /// shorter than the three failures, ten seconds apart, after which Kubernetes restarts a container.
+    package mutating func delayLiveness(from start: SteadyTime) { livenessDeadline = start + .seconds(15) }
 
     /// Normalises `routePrefix`: it is empty, or has one leading slash and no trailing one.
     package init(routePrefix: String = "", version: VersionInfo, startedAt: Timestamp) {

@@ -19,14 +19,9 @@ enum Program {
             let flags: FlagSet<ToolOptions> = FlagSet(
                 program.syntax, version: ProgramVersion.text(of: "amtool"), initial: ToolOptions())
             let outcome: FlagSet<ToolOptions>.Outcome
-            var omitted: Set<String> = []
             do throws(FlagError) {
                 outcome = try flags.parse(
-                    arguments, width: environment.width(),
-                    fallback: { name in
-                        omitted.insert(name)
-                        return settings.values[name]
-                    },
+                    arguments, width: environment.width(), fallback: { settings.values[$0] },
                     readFile: { argumentFile($0, environment) })
             } catch {
                 // Alertmanager writes a blank line after errors of the command line, except those of `help`.
@@ -35,16 +30,16 @@ enum Program {
             }
             switch outcome {
             case .print(let text): environment.out(Array(text.utf8))
-            case .run(var options, let command):
+            case .run(var options, let command, let given):
                 for warning in settings.warnings(knowing: { program.flagNames }) {
                     environment.errors(Array(VisibleText.shown("Warning: \(warning)\n").utf8))
                 }
                 if options.url.isEmpty { options.url = settings.url ?? "" }
                 if options.url.isEmpty { options.url = environment.environment["ALERTMANAGER_URL"] ?? "" }
-                options.omittedFlags = omitted
+                options.givenFlags = given
                 let tool: Tool = try Tool(options, environment)
                 // Alertmanager's sample settings have a receiver, which there filters only `alert query`.
-                if omitted.contains("receiver"), !options.receiver.isEmpty, command != ["alert", "query"] {
+                if !given.contains("receiver"), !options.receiver.isEmpty, command != ["alert", "query"] {
                     tool.note(
                         "Note: the settings file limits this to the receiver \(Quote.quote(options.receiver))."
                     )

@@ -10,7 +10,7 @@ import Testing
     private static func backup(_ arguments: String...) throws -> BackupCommand.Outcome {
         let flags = BackupCommand.flagSet(program: "amserver")
         switch try flags.parse(arguments, readFile: { path in .failure(FlagError(path)) }) {
-        case .run(let options, _): return BackupCommand(options: options).run()
+        case .run(let options, _, _): return BackupCommand(options: options).run()
         case .print(let text): throw FlagError(text)
         }
     }

@@ -55,7 +55,7 @@ import Testing
             let flags = CheckConfigCommand.flagSet(program: "amserver")
             switch try flags.parse(arguments, readFile: { _ in .failure(FlagError("no file")) }) {
             case .print(let text): return text
-            case .run(let options, _):
+            case .run(let options, _, _):
                 let result = CheckConfigCommand(options: options, environment: environment(input)).run()
                 return String(decoding: result.out, as: UTF8.self)
                     + (result.problem.isEmpty ? "" : "! \(result.problem)\n") + "= \(result.code)"

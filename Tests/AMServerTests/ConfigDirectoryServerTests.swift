@@ -122,7 +122,7 @@ import Testing
         let rejection = "te[a]ms/db.yml:1:20: environment variable AMSERVER_NEVER_SET is not set"
         func parsed<Options>(_ set: FlagSet<Options>, _ more: [String]) throws -> Options {
             switch try set.parse(flags + more, readFile: { .failure(FlagError($0)) }) {
-            case .run(let options, _): return options
+            case .run(let options, _, _): return options
             case .print(let text): throw FlagError(text)
             }
         }

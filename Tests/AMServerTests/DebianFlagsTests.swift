@@ -8,7 +8,7 @@ import Testing
     private func options(_ program: String, _ arguments: String...) throws -> ServerOptions? {
         let flags = ServerOptions.flagSet(program: program, version: Version.text)
         let outcome = try flags.parse(arguments) { _ in .failure(FlagError("no file")) }
-        guard case .run(let options, _) = outcome else { return nil }
+        guard case .run(let options, _, _) = outcome else { return nil }
         return options
     }
 

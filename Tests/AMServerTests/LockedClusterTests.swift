@@ -1,3 +1,4 @@
+import AMSystem
 import AMTesting
 import AMText
 import Testing
@@ -11,6 +12,16 @@ import Testing
     private static let users: String =
         "basic_auth_users: {admin: $2b$04$Gs.krccO3bYnX7.M0Z0VkuapAGSC5GqEUaFjoRnQebHP3POz7ilj6}"
 
+    private static let webFile: [String] = [everywhere, "--web.config.file=FILE"]
+    private static let logins: [(flags: [String], file: String, lock: WebLock)] = [
+        (webFile, users, .users),
+        (webFile, tls("RequireAndVerifyClientCert"), .clientCertificates),
+        (webFile, tls("RequireAnyClientCert"), .clientCertificates),
+        (webFile, tls("VerifyClientCertIfGiven, client_allowed_sans: [a]"), .clientCertificates),
+        ([everywhere, "--web.access-file=FILE"], "grants: [{to: [anyone], can: [send]}]", .accessFile),
+        (["--web.access-file=FILE"], "grants: [{to: [anyone], can: [send]}]", .accessFile),
+    ]
+
     private static func tls(_ policy: String) -> String {
         "tls_server_config: {cert_file: node.crt, key_file: node.key, client_auth_type: \(policy)}"
     }
@@ -18,9 +29,9 @@ import Testing
     /// Starts a server. In the flags, `FILE` stands for a file with the given text.
     /// - Parameter hasClusterFlag: With false, the flag that chooses a free cluster port does not count.
     private static func start(
-        _ flags: [String], file: String = "", on address: String = "127.0.0.1:0", hasClusterFlag: Bool
+        _ flags: [String], file: String = "", on address: String = "127.0.0.1:0", hasClusterFlag: Bool,
+        in directory: TestDirectory = TestDirectory()
     ) throws -> TestNode {
-        let directory = TestDirectory()
         directory.write("file.yml", file)
         if file.contains("node.crt") {
             _ = RunningProgram.output([
@@ -58,9 +69,64 @@ import Testing
         for flag in [
             "--cluster.listen-address=0.0.0.0:9094", "--cluster.peer-timeout=15s", "--cluster.label=",
             "--cluster.share-alerts", "--no-cluster.share-alerts", "--cluster.peer=am-1:9094",
+            "--cluster.advertise-address=10.0.0.1:9094", "--cluster.tls-config=",
         ] {
             #expect(try TestNode.options([flag]).cluster.hasFlag, "\(flag)")
         }
+    }
+
+    @Test(arguments: ["0.0.0.0:9094", "[::]:9094", ":9094", ""])
+    func `an unspecified advertise address is no cluster flag`(address: String) throws {
+        let flag: String = "--cluster.advertise-address=\(address)"
+        #expect(try !TestNode.options([flag]).cluster.hasFlag)
+        #expect(try TestNode.options([flag, "--cluster.label=a"]).cluster.hasFlag)
+    }
+
+    @Test func `only a written and empty TLS flag trusts the network`() throws {
+        let lines: [[String]] = [
+            [], ["--cluster.tls-config=a"], ["--cluster.tls-config="], ["--cluster.tls-config", ""],
+        ]
+        #expect(
+            try lines.map { try TestNode.options($0).cluster.trustsNetwork } == [false, false, true, true])
+    }
+
+    @Test func `with each login, a new node with a peer does not start, and creates nothing`() {
+        for (flags, file, lock) in Self.logins {
+            let directory = TestDirectory()
+            let failure = #expect(throws: StartFailure.self) {
+                try Self.start(
+                    flags + ["--cluster.peer=127.0.0.1:1"], file: file, on: "0.0.0.0:0", hasClusterFlag: true,
+                    in: directory)
+            }
+            for part in [lock.text, "client_ca_file", "--cluster.tls-config= with an empty value"] {
+                #expect(failure?.text.contains(part) == true, "\(file)")
+            }
+            #expect(!SystemFile.names(in: directory.path).contains("data"))
+        }
+    }
+
+    @Test(arguments: [("silences", true), ("nflog", true), ("amserver.db", true), ("lost+found", false)])
+    func `only a file of either program shows an earlier run`(name: String, counts: Bool) throws {
+        let directory = TestDirectory()
+        directory.write(name, "")
+        let storage: String = "--storage.path=\(directory.path)"
+        #expect(try TestNode.options([storage, "--cluster.peer=a:1"]).isNewClusterNode() == !counts)
+        for flags in [[], ["--cluster.peer="], ["--cluster.peer=a:1", "--cluster.listen-address="]] {
+            #expect(try !TestNode.options([storage] + flags).isNewClusterNode())
+        }
+        withExtendedLifetime(directory) {}
+    }
+
+    @Test(arguments: [
+        ("127.0.0.1:9094", true), ("[::1]:9094", true), ("0.0.0.0:9094", false), (":9094", false),
+        ("10.0.0.1:9094", false), ("localhost:9094", false),
+    ])
+    func `a cluster port on loopback needs no decision, but a host name means all addresses`(
+        address: String, isAdmitting: Bool
+    ) throws {
+        let options = try TestNode.options(["--cluster.listen-address=\(address)", "--cluster.peer=a:1"])
+        let admission = try ClusterAdmission(options.cluster, login: .users, isNew: false)
+        #expect((admission.isolationWarning == nil) == isAdmitting)
     }
 
     @Test func `without a cluster flag, a locked server shares nothing, stays ready and logs who tried`()
@@ -103,15 +169,8 @@ import Testing
 
     @Test func `the warning about an open cluster port names the lock, and an open web port has none`() throws
     {
-        let webFile: [String] = [Self.everywhere, "--web.config.file=FILE"]
-        let cases: [(flags: [String], file: String, lock: WebLock?)] = [
-            (webFile, Self.users, .users),
-            (webFile, Self.tls("RequireAndVerifyClientCert"), .clientCertificates),
-            (webFile, Self.tls("RequireAnyClientCert"), .clientCertificates),
-            (
-                [Self.everywhere, "--web.access-file=FILE"], "grants: [{to: [anyone], can: [send]}]",
-                .accessFile
-            ),
+        let webFile: [String] = Self.webFile
+        let others: [(flags: [String], file: String, lock: WebLock?)] = [
             (["--web.listen-address=localhost:0", "--web.listen-address=127.0.0.2:0"], "", .loopback),
             (["--web.listen-address=127.0.0.1:0", Self.everywhere], "", nil),
             (webFile, "", nil),
@@ -119,7 +178,10 @@ import Testing
             (webFile, Self.tls("NoClientCert"), nil),
             (webFile, Self.tls("VerifyClientCertIfGiven"), nil),
         ]
-        for (flags, file, lock) in cases {
+        let trusting: [(flags: [String], file: String, lock: WebLock?)] = Self.logins.map {
+            ($0.flags + ["--cluster.tls-config="], $0.file, $0.lock)
+        }
+        for (flags, file, lock) in trusting + others {
             let node = try Self.start(flags, file: file, on: "0.0.0.0:0", hasClusterFlag: true)
             node.server.stop()
             let named: [Bool] = Self.warnings(of: node).map {
@@ -130,15 +192,29 @@ import Testing
     }
 
     @Test(arguments: [
-        ("RequireAndVerifyClientCert", 0), ("VerifyClientCertIfGiven", 1), ("RequireAnyClientCert", 1),
-        ("NoClientCert", 1),
+        ("RequireAndVerifyClientCert, client_ca_file: node.crt", false, true),
+        ("RequireAndVerifyClientCert", true, false),
+        ("VerifyClientCertIfGiven, client_ca_file: node.crt", true, true),
+        ("VerifyClientCertIfGiven, client_ca_file: node.crt", false, false),
+        ("VerifyClientCertIfGiven", true, false),
+        ("RequireAnyClientCert, client_ca_file: node.crt", true, false),
+        ("NoClientCert", true, false), ("''", true, false),
     ])
-    func `only cluster TLS that verifies each peer ends the warning`(policy: String, count: Int) throws {
+    func `only cluster TLS that verifies each peer with its own CA protects the port`(
+        policy: String, hasClientCertificate: Bool, isProtected: Bool
+    ) throws {
+        let directory = TestDirectory()
+        let own: String = hasClientCertificate ? ", cert_file: node.crt, key_file: node.key" : ""
         let node = try Self.start(
             ["--cluster.tls-config=FILE"],
-            file: Self.tls(policy) + "\ntls_client_config: {ca_file: node.crt}",
-            on: "0.0.0.0:0", hasClusterFlag: true)
+            file: Self.tls(policy) + "\ntls_client_config: {ca_file: node.crt\(own)}",
+            on: "0.0.0.0:0", hasClusterFlag: true, in: directory)
         node.server.stop()
-        #expect(Self.warnings(of: node).count == count)
+        #expect(Self.warnings(of: node).count == (isProtected ? 0 : 1))
+        let options = try TestNode.options([
+            "--cluster.tls-config=\(directory.path)/file.yml", "--cluster.peer=a:1",
+        ])
+        let admission = try ClusterAdmission(options.cluster, login: .accessFile, isNew: false)
+        #expect((admission.isolationWarning == nil) == isProtected)
     }
 }

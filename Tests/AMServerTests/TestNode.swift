@@ -141,7 +141,7 @@ final class TestNode: Sendable {
         let outcome = try ServerOptions.parse(
             arguments, program: "amserver", version: "", readFile: { path in .failure(FlagError(path)) })
         switch outcome {
-        case .run(let options, _): return options
+        case .run(let options, _, _): return options
         case .print(let text): throw FlagError(text)
         }
     }

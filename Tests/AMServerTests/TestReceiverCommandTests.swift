@@ -103,7 +103,7 @@ import Testing
             let flags = TestReceiverCommand.flagSet(program: "amserver")
             switch try flags.parse(arguments, readFile: { _ in .failure(FlagError("no file")) }) {
             case .print(let text): return text
-            case .run(let options, _):
+            case .run(let options, _, _):
                 let environment = TestReceiverCommand.Environment(
                     files: files, zones: ZoneDatabase { _ in nil }, now: { SystemClock.now() },
                     context: { _ in context })

@@ -68,6 +68,19 @@ private func client() -> FlagSet<Options> {
     return FlagSet(program, version: "client, version 1", initial: Options())
 }
 
+@Test func `the given flags are those of the command line, whatever their value or spelling`() throws {
+    var program = Command<Options>("p", help: "P.")
+    program.flags = [
+        .string("file", \.file, default: "a", help: "File.").short("f"),
+        .string("address", \.address, default: "b", help: "Address."),
+        .toggle("checks", \.checks, default: true, help: "Checks."),
+    ]
+    let outcome = try FlagSet(program, version: "", initial: Options()).parse(
+        ["-f", "a", "--no-checks"], fallback: { _ in "c" }, readFile: { .failure(FlagError($0)) })
+    guard case .run(let options, _, let given) = outcome else { throw FlagError("it does not run") }
+    #expect(given == ["file", "checks"] && options.address == "c")
+}
+
 /// The result of a command line: `COMMAND: FIELDS`, the first line printed, or the error.
 private func outcome(_ set: FlagSet<Options>, _ line: String) -> String {
     let arguments =
@@ -81,7 +94,7 @@ private func outcome(_ set: FlagSet<Options>, _ line: String) -> String {
         }
         switch outcome {
         case .print(let text): return "> " + (text.split(separator: "\n").first ?? "")
-        case .run(let options, let command):
+        case .run(let options, let command, _):
             let seen = [
                 options.file, options.address, options.peers.joined(separator: "+"),
                 options.addresses.joined(separator: "+"), "\(options.limit)", options.level,

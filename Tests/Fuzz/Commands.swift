@@ -27,7 +27,7 @@ enum Commands {
         let arguments = input.split(separator: 0x0A, omittingEmptySubsequences: false)
             .map { String(decoding: $0, as: UTF8.self) }
         let file = Array(arguments.reversed().joined(separator: "\n").utf8)
-        if case .run(let options, let command)? = try? flags.parse(
+        if case .run(let options, let command, _)? = try? flags.parse(
             arguments, readFile: { $0.hasPrefix("-") ? .failure(FlagError("no file")) : .success(file) })
         {
             must(command == ["list"], "only existing commands run")

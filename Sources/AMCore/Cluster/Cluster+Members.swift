@@ -117,7 +117,8 @@ extension Cluster {
     /// Returns a read-only view of the cluster.
     /// - Parameter others: Additional warnings to include.
     func view(at now: Now, warnings others: [String]) -> ClusterView {
-        let recent = warnings.all(since: now.steady + limits.warningKept * -1)
+        var recent = warnings.all(since: now.steady + limits.warningKept * -1)
+        if let warning = settings.warning { recent.append(warning) }
         return ClusterView(
             name: membership.settings.name.description, isReady: settling.isReady, peers: peers,
             position: membership.position, healthScore: membership.healthScore, failedPeers: failed.count,

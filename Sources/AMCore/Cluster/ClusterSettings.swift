@@ -19,6 +19,8 @@ package struct ClusterSettings: Sendable {
     package var reconnectTimeout: GoDuration = .hours(6)
     /// Whether alerts are shared with other AMServer nodes.
     package var sharesAlerts = true
+    /// A warning about the flags, which the status lists as long as the process runs.
+    package var warning: String?
 
     package init(gossip: GossipSettings, peers: [String] = []) {
         self.gossip = gossip

@@ -71,6 +71,8 @@ final class AcceptedStream {
     private func handle(_ event: StreamConnection.Event) {
         switch event {
         case .secured, .receipt: break
+        // The connection may be older than the rejection.
+        case .message where streams.shared.rejection != nil: close()
         case .message(.user(let bytes)) where streams.canAdvance:
             streams.shared.deliver(.received(id, .user(bytes)))
             awaitNextStream()

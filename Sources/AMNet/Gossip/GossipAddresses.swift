@@ -105,6 +105,17 @@ package struct GossipAddresses: Sendable, Equatable {
         return Advertised(endpoint: Endpoint(found, bound.port), isDiscovered: true)
     }
 
+    /// Whether a value of `--cluster.advertise-address` names no machine, as `0.0.0.0:9094` and `:9094` do.
+    package static func isUnspecified(_ address: String) -> Bool {
+        let host: String = (try? ListenAddress(address))?.host ?? address
+        return host.isEmpty || IPAddress(literal: host)?.isUnspecified == true
+    }
+
+    /// Whether a value of `--cluster.listen-address` keeps other machines out.
+    package static func isLoopback(_ address: String) -> Bool {
+        (try? ListenAddress(address)).flatMap { IPAddress(literal: $0.host) }?.isLoopback == true
+    }
+
     /// Whether peers on other machines cannot reach the advertised address. `peers` are the configured peers.
     package static func isUnroutable(_ endpoint: Endpoint, forPeers peers: [String]) -> Bool {
         guard endpoint.address.isUnspecified || endpoint.address.isLoopback else { return false }

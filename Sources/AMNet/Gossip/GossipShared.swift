@@ -13,6 +13,11 @@ final class GossipShared: Sendable {
         let deliver: GossipTransport.Deliver
     }
 
+    private struct Admission {
+        var rejection: String?
+        var check: (@Sendable () -> Void)?
+    }
+
     let settings: GossipTransportSettings
     let tally = GossipTally()
     /// Threads that compress and decompress, so that the threads with sockets do not have to.
@@ -22,8 +27,7 @@ final class GossipShared: Sendable {
     private let backlog: Backlog
     private let receiver = Mutex<Receiver?>(nil)
     private let lastNotices = Mutex<[String: UInt64]>([:])
-    /// Why all peers are rejected, or nil if they are admitted.
-    private let rejection = Mutex<String?>(nil)
+    private let admission = Mutex(Admission())
 
     init(_ settings: GossipTransportSettings) {
         self.settings = settings
@@ -42,11 +46,17 @@ final class GossipShared: Sendable {
 
     func deliver(_ event: GossipEvent) { receiver.withLock { $0 }?.deliver(event) }
 
-    func rejectPeers(reason: String) { rejection.withLock { $0 = reason } }
+    /// Why all peers are rejected, or nil if they are admitted.
+    var rejection: String? { admission.withLock { $0.rejection } }
+
+    func setRejection(_ reason: String?) { admission.withLock { $0.rejection = reason } }
+
+    func beforeAdmitting(_ check: @escaping @Sendable () -> Void) { admission.withLock { $0.check = check } }
 
     /// Returns whether a connection or a packet from this address may be read, and reports it if not.
     func admits(_ sender: @autoclosure () -> String) -> Bool {
-        guard let reason = rejection.withLock({ $0 }) else { return true }
+        admission.withLock { $0 }.check?()
+        guard let reason = rejection else { return true }
         notice("rejected", everySeconds: 60, "rejected gossip from \(sender()), because \(reason)")
         return false
     }

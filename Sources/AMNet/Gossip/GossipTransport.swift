@@ -63,14 +63,15 @@ package final class GossipTransport: Sendable {
     /// The counters since startup.
     package var counts: GossipTransportCounts { shared.tally.now }
 
-    /// Whether only a peer with a certificate from a trusted CA can connect.
-    package var verifiesPeers: Bool {
-        (try? shared.settings.tls?.server().get())?.clientAuth == .requireAndVerifyClientCert
-    }
+    /// From now on, closes each incoming connection unread, drops each packet, and contacts nobody. Once a
+    /// minute, a notice names a sender and the reason.
+    package func rejectPeers(reason: String) { shared.setRejection(reason) }
 
-    /// From now on, closes each incoming connection unread and drops each packet. Once a minute, a notice
-    /// names a sender and the reason.
-    package func rejectPeers(reason: String) { shared.rejectPeers(reason: reason) }
+    /// Ends the effect of `rejectPeers`.
+    package func admitPeers() { shared.setRejection(nil) }
+
+    /// Sets a function that runs before anything from a peer is admitted, and that may call `rejectPeers`.
+    package func beforeAdmitting(_ check: @escaping @Sendable () -> Void) { shared.beforeAdmitting(check) }
 
     /// Starts to receive. Call it once; after `stop` it does nothing.
     package func start(deliver: @escaping Deliver) {
@@ -137,6 +138,9 @@ package final class GossipTransport: Sendable {
     /// ignored.
     package func perform(_ action: GossipAction) {
         switch action {
+        case .send where shared.rejection != nil: break
+        case .dial(let dial) where shared.rejection != nil:
+            shared.deliver(.ended(dial.id, .failed("this node rejects all peers")))
         case .send(let endpoint, let packet):
             if let packets { return packets.send(packet, to: endpoint) }
             onPool { $0.send(packet, to: endpoint) }

@@ -14,22 +14,24 @@ struct ClusterSetup {
     let connection: ClusterConnection
     /// The cluster settings for the engine.
     let settings: ClusterSettings
-    private let transport: GossipTransport
+    let transport: GossipTransport
 
     /// Opens the sockets. Returns nil if the flags disable clustering.
     /// - Throws: `StartFailure` with Alertmanager's error message.
     /// Source: cluster/cluster.go Create.
     static func open(
-        _ options: ClusterOptions, _ inbox: Inbox, at started: Timestamp,
+        _ given: ClusterOptions, _ admission: ClusterAdmission, _ inbox: Inbox, at started: Timestamp,
         environment: [String: String], log: @escaping @Sendable (LogLine) -> Void
     ) throws(StartFailure) -> ClusterSetup? {
-        guard !options.listenAddress.isEmpty else { return nil }
+        guard !given.listenAddress.isEmpty else { return nil }
+        var options = given
+        if admission.isolationWarning != nil { options.peers = [] }
         try checkIntervals(options)
-        let tls = try gossipTLS(options.tlsConfig, environment)
+        let tls = try gossipTLS(admission.tls, environment)
         do throws(GossipTransportError) {
             let addresses = try GossipAddresses(
                 listen: options.listenAddress, advertise: options.advertiseAddress)
-            try PeerResolver.check(options.peers)
+            try PeerResolver.check(given.peers)
             let label = Array(options.label.utf8)
             guard label.count <= GossipLimits.label else {
                 throw GossipTransportError(
@@ -53,6 +55,7 @@ struct ClusterSetup {
             gossip.apply(options)
             var cluster = ClusterSettings(gossip, options)
             cluster.usesTLS = tls != nil
+            cluster.warning = admission.isolationWarning
             return ClusterSetup(
                 connection: ClusterConnection(
                     transport,
@@ -63,24 +66,6 @@ struct ClusterSetup {
         } catch {
             throw StartFailure("unable to initialize gossip mesh: \(error.text)")
         }
-    }
-
-    /// Keeps the cluster port from bypassing the lock of the web port. Call it before the connection starts.
-    ///
-    /// A server without a cluster flag is taken to be alone, and rejects all peers. Any other must admit
-    /// them, because a node that does not share its alerts loses their pages when it dies.
-    func protect(_ lock: WebLock, _ options: ClusterOptions, log: (LogLine) -> Void) {
-        guard options.hasFlag else {
-            return transport.rejectPeers(
-                reason: "\(lock.text), and no cluster flag is given. "
-                    + "To admit peers, set --cluster.listen-address=\(options.listenAddress)")
-        }
-        if transport.boundEndpoint.address.isLoopback || transport.verifiesPeers { return }
-        let message: String =
-            "Anybody who reaches the cluster port can read and change alerts and silences, although "
-            + "\(lock.text). Use mutual TLS: set --cluster.tls-config, with client_auth_type: "
-            + "RequireAndVerifyClientCert"
-        log(LogLine(.warn, message, component: "cluster", [LogField("address", options.listenAddress)]))
     }
 
     private static func checkIntervals(_ options: ClusterOptions) throws(StartFailure) {
@@ -98,13 +83,20 @@ struct ClusterSetup {
             ], " when clustering is enabled")
     }
 
-    private static func gossipTLS(
-        _ path: String, _ environment: [String: String]
-    ) throws(StartFailure) -> GossipTLS? {
-        if path.isEmpty { return nil }
+    /// Reads the file of `--cluster.tls-config`.
+    static func readTLS(_ path: String) throws(StartFailure) -> ClusterTLSSettings {
         do throws(ConfigError) {
-            let settings = try ClusterTLSSettings(
-                path: path, files: .system)
+            return try ClusterTLSSettings(path: path, files: .system)
+        } catch {
+            throw tlsFailure(error)
+        }
+    }
+
+    private static func gossipTLS(
+        _ settings: ClusterTLSSettings?, _ environment: [String: String]
+    ) throws(StartFailure) -> GossipTLS? {
+        guard let settings else { return nil }
+        do throws(ConfigError) {
             let client = try HTTPClientOptions.TLS(settings.client, .system)
             return GossipTLS(
                 server: {
@@ -118,9 +110,12 @@ struct ClusterSetup {
                     }
                 }, client: client, environment: environment)
         } catch {
-            throw StartFailure(
-                "unable to initialize TLS transport configuration for gossip mesh: \(error.text)")
+            throw tlsFailure(error)
         }
+    }
+
+    private static func tlsFailure(_ error: ConfigError) -> StartFailure {
+        StartFailure("unable to initialize TLS transport configuration for gossip mesh: \(error.text)")
     }
 
     private static func name(_ options: ClusterOptions, _ started: Timestamp) -> NodeName {

@@ -1,5 +1,6 @@
 import AMConfig
 import AMCore
+import AMNet
 import AMStore
 import AMText
 import AMWeb
@@ -63,8 +64,11 @@ struct ServerOptions {
 }
 
 struct ClusterOptions {
-    /// Whether the command line has a `--cluster.*` flag, even one with its default value.
+    /// Whether the command line has a `--cluster.*` flag, even one with its default value. An
+    /// unspecified advertise address does not count.
     var hasFlag: Bool = false
+    /// Whether `--cluster.tls-config=` is written with an empty value, which says that any node may join.
+    var trustsNetwork: Bool = false
     var listenAddress = ""
     var advertiseAddress = ""
     var peerName = ""
@@ -85,6 +89,9 @@ struct ClusterOptions {
     var allowsPublicAddress = false
     var label = ""
     var sharesAlerts = true
+
+    /// Whether a `--cluster.peer` names a node.
+    var hasPeers: Bool { peers.contains { !$0.isEmpty } }
 }
 
 extension ServerOptions {
@@ -117,22 +124,21 @@ extension ServerOptions {
         _ arguments: [String], program: String, version: String,
         readFile: @escaping (String) -> Result<[UInt8], FlagError>
     ) throws(FlagError) -> FlagSet<ServerOptions>.Outcome {
-        // The options cannot tell a default from the same value on the command line. But the parser asks for
-        // a fallback only if a flag is not given.
-        var omitted: Set<String> = []
-        let outcome = try flagSet(program: program, version: version).parse(
-            arguments,
-            fallback: { name in
-                omitted.insert(name)
-                return nil
-            }, readFile: readFile)
-        guard case .run(var options, let command) = outcome else { return outcome }
-        options.cluster.hasFlag = clusterFlags.contains { !omitted.contains($0.name) }
+        let outcome = try flagSet(program: program, version: version).parse(arguments, readFile: readFile)
+        guard case .run(var options, let command, let given) = outcome else { return outcome }
+        var givenForCluster: Set<String> = given.intersection(clusterFlags.map(\.name))
+        // People set 0.0.0.0:9094 to cure "no private IP address found", not because they want peers.
+        if GossipAddresses.isUnspecified(options.cluster.advertiseAddress) {
+            givenForCluster.remove("cluster.advertise-address")
+        }
+        options.cluster.hasFlag = !givenForCluster.isEmpty
+        options.cluster.trustsNetwork =
+            given.contains("cluster.tls-config") && options.cluster.tlsConfig.isEmpty
         // Alertmanager has no grace, so with one, a shadow would report each expiry as a difference.
-        if options.isShadow, omitted.contains("alerts.resolve-grace") {
+        if options.isShadow, !given.contains("alerts.resolve-grace") {
             (options.resolveGrace, options.flagValues["alerts.resolve-grace"]) = (.zero, ["0s"])
         }
-        return .run(options, command: command)
+        return .run(options, command: command, given: given)
     }
 
     private typealias ServerFlag = Flag<ServerOptions>
@@ -212,7 +218,8 @@ extension ServerOptions {
                 "alerts.per-alertname-limit", \.perAlertnameLimit, "0",
                 "The maximum number of alerts with the same alertname; 0: no limit."),
             .value(
-                "alerts.resolve-grace", \.resolveGrace, default: "20m",
+                "alerts.resolve-grace", \.resolveGrace,
+                default: EngineOptions.defaultResolveGrace.prometheusText,
                 help: """
                     How long an expired alert of a rule evaluator waits for its sender before it is resolved, so \
                     that a restart of Prometheus resolves nothing. A shadow's default is 0s.
@@ -323,10 +330,7 @@ extension ServerOptions {
         [
             .string(
                 "cluster.listen-address", \.cluster.listenAddress, default: "0.0.0.0:9094",
-                help: """
-                    The address to listen on for peers. An empty one turns clustering off. If the web port has \
-                    a login or is only on loopback, peers are rejected unless a cluster flag is given.
-                    """),
+                help: "The address to listen on for peers. An empty one turns clustering off."),
             .string(
                 "cluster.advertise-address", \.cluster.advertiseAddress,
                 help: "The IP address and port that peers connect to, if not those that are detected."),
@@ -366,7 +370,10 @@ extension ServerOptions {
                 "How long to keep trying to reconnect to a failed peer."),
             .string(
                 "cluster.tls-config", \.cluster.tlsConfig, default: "",
-                help: "A file with the settings for mutual TLS between nodes."),
+                help: """
+                    A file with the settings for mutual TLS between nodes. A server with a login admits peers only \
+                    with that, or if this flag is written with an empty value, which trusts the network.
+                    """),
             .toggle(
                 "cluster.allow-insecure-public-advertise-address-discovery", \.cluster.allowsPublicAddress,
                 help: "Advertise a public address if the machine has no private one."),

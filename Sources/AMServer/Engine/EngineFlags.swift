@@ -32,6 +32,15 @@ extension ServerOptions {
     /// The current limit on the total number of alerts. It is recomputed, because the memory limit of a
     /// running container or service can change.
     var alertLimitNow: Int { totalAlertLimit ?? MemoryLimit.alerts(within: MemoryLimit.ofProcess()) }
+
+    /// Returns whether the node has peers and no files of an earlier run, so that only its peers have the state.
+    /// A volume that hangs may have such files. Call this before the journal is opened.
+    func isNewClusterNode() -> Bool {
+        hasCluster && cluster.hasPeers
+            && BoundedCalls().result { [storagePath] in
+                EarlierRun.isAbsent(from: storagePath)
+            } == true
+    }
 }
 
 extension SQLiteJournal {

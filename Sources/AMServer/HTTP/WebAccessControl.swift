@@ -34,6 +34,7 @@ final class WebAccessControl: @unchecked Sendable {
     private var cache = BasicAuthCache()
     private var rejectedOrigins = RejectedOrigins()
     private var bucket: TokenBucket?
+    private var loginObserver: (@Sendable (WebLock) -> Void)?
     /// The cached TLS configuration, with the settings and file stamps from which it was built.
     private var cachedTLS: CachedTLS?
 
@@ -90,11 +91,32 @@ final class WebAccessControl: @unchecked Sendable {
         }
     }
 
-    /// Whether the file has `basic_auth_users`.
-    var hasUsers: Bool { lock.inside { !gate.security.users.isEmpty } }
+    var hasFile: Bool { !path.isEmpty }
 
-    /// Whether a client without a certificate is rejected. While the TLS files are unreadable, all clients are.
-    var requiresClientCertificates: Bool { usesTLS && (try? tls().get())?.requiresCertificate != false }
+    /// The login that the file requires, or nil. Its content decides, because prometheus-operator always passes a
+    /// file.
+    var login: WebLock? { lock.inside { loadedLogin } }
+
+    private var loadedLogin: WebLock? {
+        guard case .success(let configuration) = loaded else { return nil }
+        if !configuration.users.isEmpty { return .users }
+        return configuration.tls.requiresCertificate ? .clientCertificates : nil
+    }
+
+    /// Calls `observer` once, as soon as the file is found to have a login. It must not call this object.
+    func whenLoginIsAdded(_ observer: @escaping @Sendable (WebLock) -> Void) {
+        lock.inside {
+            loginObserver = observer
+            reportLogin()
+        }
+    }
+
+    /// Reads the file again if it has changed, and an observer still waits for a login.
+    func checkForLogin() { lock.inside { if loginObserver != nil { refresh() } } }
+
+    private func reportLogin() {
+        if let login = loadedLogin { loginObserver.take()?(login) }
+    }
 
     /// The log lines of a server that has begun to listen.
     func startLines(addresses: [String]) -> [LogLine] {
@@ -236,6 +258,7 @@ final class WebAccessControl: @unchecked Sendable {
             if case .success(configuration) = loaded { return }
             loaded = .success(configuration)
             adopt(configuration)
+            reportLogin()
         } catch {
             loaded = .failure(error)
         }

@@ -34,7 +34,7 @@ extension ServerOptions {
             throw StartFailure(
                 "--shadow needs a cluster to compare with, but --cluster.listen-address is empty")
         }
-        guard cluster.peers.contains(where: { !$0.isEmpty }) else {
+        guard cluster.hasPeers else {
             throw StartFailure(
                 "--shadow needs a peer to compare with: give its address with --cluster.peer")
         }

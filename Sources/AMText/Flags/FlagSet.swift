@@ -3,8 +3,9 @@
 package struct FlagSet<Options> {
     /// What the program should do.
     package enum Outcome {
-        /// Run; `command` has the names of the selected commands, outermost first.
-        case run(Options, command: [String])
+        /// Run; `command` has the names of the selected commands, outermost first, and `given` the long names
+        /// of the flags on the command line, even those with their default value.
+        case run(Options, command: [String], given: Set<String>)
         /// Print a string and exit.
         case print(String)
     }
@@ -49,7 +50,9 @@ package struct FlagSet<Options> {
             return .print(usage(reading.path, width: width))
         }
         try reading.selectDefaultCommands()
-        return .run(try values(reading, fallback), command: reading.path.dropFirst().map(\.name))
+        return .run(
+            try values(reading, fallback), command: reading.path.dropFirst().map(\.name),
+            given: Set(reading.flags.map(\.flag.name)))
     }
 
     /// The output of the first flag such as `--version`, or nil if there is none. `--help` is handled later,

@@ -155,7 +155,7 @@ struct PageRouter {
         let pages = Pages(options: options, request: request)
         let action: WebAction
         switch pattern.label {
-        case "/": action = .respond(pages.file("index.html"))
+        case "/": action = ManagementEndpoint.whenLive(pages.file("index.html"), to: request, options)
         case "/favicon.ico", "/assets/*path":
             let file = pages.file(String(path.dropFirst(options.routePrefix.count + 1)))
             var route = WebRoute(.respond(file), handler: pattern.label)

@@ -39,7 +39,7 @@ extension Tool {
             write(
                 options.isQuiet ? running.map { $0.id + "\n" }.joined() : try formats.text(running),
                 isPainted: true)
-            if !options.omittedFlags.isSuperset(of: ["duration", "comment", "author"]) {
+            if !options.givenFlags.isDisjoint(with: ["duration", "comment", "author"]) {
                 note("Note: nothing was acknowledged, because no matcher was given.")
             }
             return

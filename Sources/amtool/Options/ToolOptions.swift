@@ -17,8 +17,8 @@ struct ToolOptions {
     var tokenFile = ""
     var checksVersion = true
     var features = ""
-    /// The long names of the command's flags that are not on the command line.
-    var omittedFlags: Set<String> = []
+    /// The long names of the flags that are on the command line.
+    var givenFlags: Set<String> = []
 
     /// Matchers, labels, ids or files, depending on the command.
     var arguments: [String] = []

@@ -27,6 +27,20 @@ import Testing
         #expect(node.take(within: 0) == nil)
     }
 
+    @Test func `a rejecting node contacts nobody until it admits peers again`() throws {
+        let (node, other) = (try rejectingNode(), try TestGossipNode())
+        node.transport.perform(.send(to: other.endpoint, [1]))
+        node.transport.perform(Sample.dial(1, Sample.ping(1), to: other.endpoint))
+        #expect(node.next()?.hasPrefix("out failed") == true)
+        node.transport.admitPeers()
+        node.transport.perform(.send(to: other.endpoint, [2]))
+        guard case .datagram(_, let packet)? = other.take(within: 60_000) else {
+            Issue.record("the first event is no packet")
+            return
+        }
+        #expect(packet == [2])
+    }
+
     @Test func `each connection is closed without a reply, with one notice for all`() throws {
         let (node, stranger) = (try rejectingNode(), try TestGossipNode())
         for number: UInt64 in 1...20 {

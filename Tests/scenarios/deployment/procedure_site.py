@@ -1,5 +1,6 @@
 """A cluster at work, on which procedures.py plays the manual, and the count of what a procedure has cost."""
 
+import base64
 import hashlib
 import itertools
 import json
@@ -18,6 +19,8 @@ from scenarios.support import TIMEOUT, Machine, eventually, free_port, stamp
 
 # In seconds. The step is due after a quick rollout, so its timer must pass from node to node.
 GROUP_INTERVAL, PEER_TIMEOUT, STEP_AFTER = 5, 4, 12
+# The password is "pw".
+PASSWORDS = "basic_auth_users: {admin: $2b$04$Gs.krccO3bYnX7.M0Z0VkuapAGSC5GqEUaFjoRnQebHP3POz7ilj6}"
 
 
 @dataclass(frozen=True)
@@ -54,6 +57,9 @@ class Site:
         self.machine, self.programs, self.size = machine, programs, size
         self.http, self.webhooks = machine.client(), machine.enter_context(Webhooks())
         self.gossip_port = free_port()
+        # Only for nodes whose cluster port is beyond loopback, by their name and their first address.
+        self.own_gossip_ports: dict[str, int] = {}
+        self.is_exposed = False
         self.addresses = (f"127.0.{network}.{host}" for host in itertools.count(2))
         self.nodes: list[Node] = []
         self.peers: list[str] = []
@@ -63,7 +69,7 @@ class Site:
         # The receiver and the alert of each page that must come once.
         self.owed: set[tuple[str, str]] = set()
         self.escalates = self.has_on_call = False
-        self.began_at = ""
+        self.began_at = self.credentials = ""
         self.is_over = threading.Event()
         machine.callback(self.is_over.set)
 
@@ -99,20 +105,39 @@ class Site:
         self.http.headers["Authorization"] = f"Bearer {token}"
         self.machine.environment["ALERTMANAGER_TOKEN"] = token
 
+    def require_password(self) -> None:
+        """Like `require_login`, but Alertmanager has this login too."""
+        self.flags.append(f"--web.config.file={self.machine.write('web.yml', PASSWORDS)}")
+        self.http.headers["Authorization"] = "Basic " + base64.b64encode(b"admin:pw").decode()
+        self.credentials = "admin:pw@"
+
     def add(self, name: str, program: str, *flags: str) -> Node:
         self.nodes.append(Node(name, program, free_port(), next(self.addresses), [*self.flags, *flags]))
+        if self.is_exposed:
+            self.own_gossip_ports |= dict.fromkeys((name, self.nodes[-1].address), free_port())
         return self.nodes[-1]
+
+    def command(self, node: Node) -> list[str]:
+        def port(host: str) -> int:
+            return self.own_gossip_ports.get(host, self.gossip_port)
+
+        own = f"{node.address}:{port(node.name)}"
+        exposed = [
+            f"--cluster.listen-address=0.0.0.0:{port(node.name)}",
+            f"--cluster.advertise-address={own}",
+        ]
+        return [
+            *(node.program, "--config.file=alertmanager.yml", *node.flags),
+            *(f"--storage.path={node.directory}", f"--web.listen-address=127.0.0.1:{node.web_port}"),
+            *(exposed if self.is_exposed else [f"--cluster.listen-address={own}"]),
+            *(f"--cluster.peer={peer}:{port(peer)}" for peer in self.peers),
+            *(f"--cluster.peer-timeout={PEER_TIMEOUT}s", "--cluster.gossip-interval=80ms"),
+        ]
 
     def start(self, node: Node) -> None:
         """Returns when the node is ready, which is all that Kubernetes waits for."""
         self.machine.write(f"dns/{node.name}", node.address)
-        self.machine.start(
-            *(node.name, node.web_port, node.program, "--config.file=alertmanager.yml", *node.flags),
-            *(f"--storage.path={node.directory}", f"--web.listen-address=127.0.0.1:{node.web_port}"),
-            f"--cluster.listen-address={node.address}:{self.gossip_port}",
-            *(f"--cluster.peer={peer}:{self.gossip_port}" for peer in self.peers),
-            *(f"--cluster.peer-timeout={PEER_TIMEOUT}s", "--cluster.gossip-interval=80ms"),
-        )
+        self.machine.start(node.name, node.web_port, *self.command(node))
         eventually(f"{node.name} is ready", lambda: self.http.get(node.url + "/-/ready").ok)
 
     def stop(self, *nodes: Node) -> None:
@@ -135,7 +160,7 @@ class Site:
         )
 
     def amtool(self, *arguments: str) -> str:
-        url = f"--alertmanager.url={self.nodes[0].url}"
+        url = f"--alertmanager.url=http://{self.credentials}127.0.0.1:{self.nodes[0].web_port}"
         return self.machine.run(self.programs.amtool, url, *arguments)
 
     def fire(self, name: str) -> None:

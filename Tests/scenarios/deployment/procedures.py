@@ -72,9 +72,10 @@ def upgrade_on_new_machines(site: Site) -> None:
     replace_machines(site, site.programs.previous)
 
 
-def replace_pods(site: Site) -> None:
+def replace_pods(site: Site, program: str = "") -> None:
     for node in reversed(site.nodes):
         site.stop(node)
+        node.program = program or node.program
         node.address = next(site.addresses)
         site.start(node)
 

@@ -2,14 +2,16 @@
 
 import json
 import re
+import socket
 import sqlite3
+import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 import pytest
 
 from scenarios.deployment.procedure_site import Programs, Site
-from scenarios.support import eventually
+from scenarios.support import eventually, free_port
 from scenarios.support.paths import CONFORMANCE
 
 pytestmark = [pytest.mark.ci, pytest.mark.part("procedures")]
@@ -61,6 +63,34 @@ def test_a_node_that_waits_for_dns_is_healthy_and_takes_posts(site, pod):
         finally:
             silent.unlink()
         start.result()
+
+
+def test_default_probes_of_an_empty_node_wait_for_its_peer_for_15_seconds(machine, amserver):
+    machine.write("alertmanager.yml", "{route: {receiver: a}, receivers: [{name: a}]}")
+    # It accepts connections, and never responds.
+    peer = machine.enter_context(socket.create_server(("127.0.0.1", 0)))
+    port, http = free_port(), machine.client()
+
+    def start():
+        machine.start(
+            *("node", port, amserver, f"--web.listen-address=127.0.0.1:{port}", "--cluster.tcp-timeout=1h"),
+            *("--cluster.listen-address=127.0.0.1:0", f"--cluster.peer=127.0.0.1:{peer.getsockname()[1]}"),
+        )
+
+    def statuses(method="GET"):
+        paths = "/-/healthy", "/", "/-/ready"
+        return [http.request(method, f"http://127.0.0.1:{port}{path}").status_code for path in paths]
+
+    began = time.monotonic()
+    start()
+    assert statuses() == statuses("HEAD") == [503, 503, 503]
+    assert http.post(f"http://127.0.0.1:{port}/api/v2/alerts", json=[{"labels": {"alertname": "Early"}}]).ok
+    eventually("the wait ends", lambda: statuses() == [200, 200, 503], timeout=20, interval=0.2)
+    assert time.monotonic() - began >= 15
+    # With files, it does not wait.
+    machine.kill("node")
+    start()
+    assert statuses() == [200, 200, 503]
 
 
 @pytest.mark.usefixtures("exact_comparison")

@@ -68,6 +68,7 @@ def the_chart_alertmanager_gets_the_access_file(site: Site) -> None:
     site.check(targets=3)
     site.await_scrapes()
     assert site.request(site.pods()[0], "").status_code == 401
+    assert all("--cluster.tls-config=" in pod["spec"]["containers"][0]["args"] for pod in site.pods())
     assert len(site.pods_under_network_policy()) == 3
 
 

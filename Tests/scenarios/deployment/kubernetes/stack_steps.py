@@ -133,6 +133,7 @@ def create_tokens(site: Site) -> None:
 def the_token_and_the_access_file_keep_alerts_scrapes_and_reloads(site: Site) -> None:
     without_token = site.prometheus_configuration()
     create_tokens(site)
+    site.run("Protect the cluster port", 0)
     site.run(ACCESS, 0)
     site.run(ACCESS, 1)
     site.values["targets"] = json.loads((site.machine.folder / "targets.json").read_text())
@@ -141,7 +142,7 @@ def the_token_and_the_access_file_keep_alerts_scrapes_and_reloads(site: Site) ->
         site.check(targets=3)
         site.await_scrapes()
     assert site.request(site.pods()[0], "-/reload", "POST").ok
-    site.run(ACCESS, 2)
+    assert all("--cluster.tls-config=" in pod["spec"]["containers"][0]["args"] for pod in site.pods())
     assert len(site.pods_under_network_policy()) == 3
 
     original, site.prometheus_configuration = site.prometheus_configuration, without_token.copy
