@@ -1,5 +1,5 @@
 # A peer needs no login, so only the servers of this namespace may reach their cluster port. prometheus-operator and
-# the chart alertmanager both give their pods this label.
+# the chart alertmanager both give their pods this label. Pods with a login also need `--cluster.tls-config=`.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: alertmanager-cluster-port, namespace: monitoring}

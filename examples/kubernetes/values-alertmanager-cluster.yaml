@@ -1,6 +1,6 @@
 # Three nodes, for the chart alertmanager. These values work with Alertmanager too.
 replicaCount: 3
-# The chart probes /, which responds before a new pod has the state of the others.
+# The chart probes /, which waits at most 15 s for the state of the other pods.
 livenessProbe: {httpGet: {path: /-/healthy}}
 readinessProbe: {httpGet: {path: /-/ready}}
 # A new pod settles before the next one is replaced.

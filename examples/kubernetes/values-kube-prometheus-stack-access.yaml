@@ -5,3 +5,6 @@ alertmanager:
     secrets: [amserver-access]
     additionalArgs:
       - {name: web.access-file, value: /etc/alertmanager/secrets/amserver-access/access.yml}
+      # Trusts the network, so apply network-policy.yaml first. With cluster TLS, remove this entry.
+      # The "=" is a part of the name, because the operator writes a flag with an empty value without one.
+      - {name: cluster.tls-config=}
