@@ -130,7 +130,7 @@ extension Alertmanager {
         from begin: SteadyTime, atLeast wait: GoDuration
     ) -> SteadyTime? {
         if let index = queues.index(of: id.integration),
-            queues.paces(id.integration) || delivery.lastFault == .tooFast
+            queues.all[index].policy.retries(after: delivery.lastFault)
         {
             delivery.state = .deferred
             var item = QueueItem(id, delivery, firing: firing())

@@ -26,8 +26,7 @@ package enum Backoff {
     static func delay(of queue: DeliveryQueue, after outcome: DeliveryOutcome, nodes: Int, _ limits: Limits)
         -> GoDuration
     {
-        // A `pause` that has led to a rate limit is too short, but a `rateLimitPause` is meant for that case.
-        if outcome.fault == .tooFast, outcome.retryAfter <= .zero, !queue.isForRateLimited {
+        if outcome.fault == .tooFast, outcome.retryAfter <= .zero, !queue.policy.intervalCoversRateLimit {
             return limits.rateLimitWait
         }
         return max(min(queue.interval * Int64(nodes), limits.maxQueueRetryDelay), asked(in: outcome, limits))

@@ -2,24 +2,17 @@ internal import AMText
 
 /// Decides when the notifications for one destination are sent: in which order, how far apart, and how soon
 /// after a failure. It also says which of those that wait count as failed.
-///
-/// A queue for an integration's `pause` paces all of its notifications. A queue for its `rateLimitPause` has
-/// only those that the service has rejected with a rate limit, and the other attempts go past it.
 struct DeliveryQueue: Sendable {
     /// What a queue protects from too many messages: something that a service rate limits, or the person who
-    /// is called. It identifies the queue across reloads.
+    /// is called.
     enum Destination: Sendable, Hashable {
         case shared(kind: String, UInt64)
         case integration(IntegrationID)
-        /// Only the rate-limited notifications for a destination. They share no queue with an integration
-        /// that has a `pause`, which may be far longer or shorter.
-        indirect case rateLimited(Destination)
 
         init(_ integration: IntegrationRef, of receiver: Receiver) {
-            let whole: Destination =
+            self =
                 integration.destination.map { .shared(kind: integration.kind, $0) }
                 ?? .integration(IntegrationID(integration, of: receiver))
-            self = integration.pause > .zero ? whole : .rateLimited(whole)
         }
 
         /// The kind of its integrations.
@@ -27,9 +20,15 @@ struct DeliveryQueue: Sendable {
             switch self {
             case .shared(let kind, _): kind
             case .integration(let id): id.kind
-            case .rateLimited(let whole): whole.kind
             }
         }
+    }
+
+    /// Identifies a queue across reloads. Rate-limited notifications share no queue with an integration that has a
+    /// `pause`, which may be far longer or shorter.
+    struct Key: Sendable, Hashable {
+        let destination: Destination
+        let policy: QueuePolicy
     }
 
     enum Event {
@@ -70,7 +69,7 @@ struct DeliveryQueue: Sendable {
         case expired(QueueItem)
     }
 
-    let destination: Destination
+    let key: Key
     /// The minimum time between the starts of two attempts: the longest pause of its integrations.
     var interval = GoDuration.zero
     private(set) var items = QueueItems()
@@ -92,12 +91,9 @@ struct DeliveryQueue: Sendable {
     /// The actions that the running `handle` has collected so far, and will return.
     private var actions: [Action] = []
 
-    init(_ destination: Destination, _ limits: Limits) {
-        (self.destination, self.limits) = (destination, limits)
-    }
+    init(_ key: Key, _ limits: Limits) { (self.key, self.limits) = (key, limits) }
 
-    /// Whether only rate-limited notifications wait in it.
-    var isForRateLimited: Bool { if case .rateLimited = destination { true } else { false } }
+    var policy: QueuePolicy { key.policy }
 
     /// Whether an attempt may begin.
     /// - Parameter peerWait: How much longer than the interval this node waits after another one has delivered.
@@ -124,7 +120,7 @@ struct DeliveryQueue: Sendable {
             // A first attempt goes past the queue. The peers now wait for this node, so if it still waited for
             // them, nobody would send.
             // Scene: `the node that has delivered last does not wait for its peers`
-            if isForRateLimited { peerSentAt = nil }
+            if !policy.pacesAll { peerSentAt = nil }
             markHealthy(at: now.wall, now)
         case .failed(let fault, let begin, let next): backOff(fault, begin: begin, retryAt: next, now)
         case .cancelled: health.unansweredSince = nil
@@ -162,17 +158,11 @@ struct DeliveryQueue: Sendable {
         var item = wanted
         let old = items[item.id]
         nextNumber += 1
-        // Of rate-limited items the newest goes first, as first attempts do. Otherwise a page that is rejected
-        // once would wait for the whole storm.
-        // Scene: `a rejected page overtakes the storm that was rejected before it`
-        let order: SteadyTime =
-            isForRateLimited ? SteadyTime(nanoseconds: -now.steady.nanoseconds) : now.steady
-        let headStart = item.precedence(replacing: old, keepsNews: isForRateLimited, limits)
-        item.rank = QueueItem.Rank(time: order + (.zero - headStart), number: nextNumber)
+        let headStart = item.precedence(replacing: old, policy, limits)
+        item.rank = QueueItem.Rank(
+            time: policy.order(at: now.steady) + (.zero - headStart), number: nextNumber)
         if let old {
-            // Without the queue, this flush would make an attempt, however long the service has asked to wait.
-            // Scene: `a long wait that the service asks for ends at the next flush`
-            if isForRateLimited { retryAt = nil }
+            if policy.flushEndsWait { retryAt = nil }
             item.rank = min(item.rank, old.rank)
             let hasFailed = old.delivery.lastFault != .tooFast || health.failingSince != nil
             if old.followsFailure, hasFailed { actions.append(.expired(old)) }
@@ -219,7 +209,7 @@ struct DeliveryQueue: Sendable {
         // A failure that its own flush retries matters only to the items that wait now. If the destination
         // stayed down, a later rate limit would count as a failure at once.
         // Scene: `an earlier outage does not turn a rate limit into a failure`
-        if isForRateLimited, fault != .tooFast, items.isEmpty { return }
+        if !policy.retries(after: fault), items.isEmpty { return }
         // Do not shorten a wait that is already running. That is the backoff of an earlier failure, or the
         // interval after a newer attempt.
         let intervalEnd = startedAt.flatMap { $0 > begin ? $0 + interval : nil }

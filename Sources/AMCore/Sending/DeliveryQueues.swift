@@ -12,7 +12,7 @@ struct DeliveryQueues: Sendable {
     func index(of id: IntegrationID) -> Int? { all.isEmpty ? nil : byIntegration[id]?.index }
 
     /// Whether all notifications of an integration pass through a queue.
-    func paces(_ id: IntegrationID) -> Bool { index(of: id).map { !all[$0].isForRateLimited } ?? false }
+    func paces(_ id: IntegrationID) -> Bool { index(of: id).map { all[$0].policy.pacesAll } ?? false }
 
     /// Whether a queue decides when a notification is sent.
     func controls(_ id: QueueItem.ID) -> Bool { paces(id.integration) || self[id] != nil }
@@ -37,29 +37,27 @@ struct DeliveryQueues: Sendable {
     /// - Returns: The items whose integrations no longer have a queue, or have gained or lost their `pause`.
     mutating func configure(_ tables: Tables, _ limits: Limits, at now: Now) -> [QueueItem.ID] {
         let old = all
-        let known = Dictionary(uniqueKeysWithValues: old.map { ($0.destination, $0) })
-        var indexByDestination: [DeliveryQueue.Destination: Int] = [:]
+        let known = Dictionary(uniqueKeysWithValues: old.map { ($0.key, $0) })
+        var indexByKey: [DeliveryQueue.Key: Int] = [:]
         (all, byIntegration, throttled) = ([], [:], ThrottledIntegrations())
         for receiver in tables.settings.receivers {
             for integration in receiver.integrations {
-                let pause: GoDuration =
-                    integration.pause > .zero ? integration.pause : integration.rateLimitPause
-                guard pause > .zero else { continue }
-                let destination = DeliveryQueue.Destination(integration, of: receiver)
-                let index = indexByDestination[destination] ?? all.count
+                guard let (policy, interval) = QueuePolicy.of(integration) else { continue }
+                let key = DeliveryQueue.Key(destination: .init(integration, of: receiver), policy: policy)
+                let index = indexByKey[key] ?? all.count
                 if index == all.count {
-                    indexByDestination[destination] = index
-                    all.append(known[destination] ?? DeliveryQueue(destination, limits))
+                    indexByKey[key] = index
+                    all.append(known[key] ?? DeliveryQueue(key, limits))
                     all[index].reset()
                 }
-                all[index].interval = max(all[index].interval, pause)
+                all[index].interval = max(all[index].interval, interval)
                 byIntegration[IntegrationID(integration, of: receiver)] = (index, integration.sendResolved)
             }
         }
-        if all.contains(where: { known[$0.destination] == nil }) {
+        if all.contains(where: { known[$0.key] == nil }) {
             tables.notificationLog.slots.forEach { _, entry in
                 guard let entry, let index = index(of: entry.key.integrationID),
-                    known[all[index].destination] == nil, wasSent(entry)
+                    known[all[index].key] == nil, wasSent(entry)
                 else { return }
                 all[index].advancePeerSentAt(to: entry.timestamp, now)
             }
@@ -67,9 +65,7 @@ struct DeliveryQueues: Sendable {
         var unqueued: [QueueItem.ID] = []
         for queue in old {
             for item in queue.items.all {
-                if let index = index(of: item.id.integration),
-                    all[index].isForRateLimited == queue.isForRateLimited
-                {
+                if let index = index(of: item.id.integration), all[index].policy == queue.policy {
                     all[index].adopt(item)
                 } else {
                     unqueued.append(item.id)

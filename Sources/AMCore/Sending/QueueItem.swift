@@ -58,12 +58,11 @@ struct QueueItem: Sendable {
 
     /// Returns the item's head start: it overtakes items that were added up to this much earlier. Because the
     /// priority is a duration, no item waits forever for a `pause`.
-    /// - Parameters:
-    ///   - old: The item that it replaces.
-    ///   - keepsNews: Whether new firing alerts keep their head start after a failed attempt.
-    func precedence(replacing old: QueueItem?, keepsNews: Bool, _ limits: Limits) -> GoDuration {
+    /// - Parameter old: The item that it replaces.
+    func precedence(replacing old: QueueItem?, _ policy: QueuePolicy, _ limits: Limits) -> GoDuration {
         let isKnown = old.map { $0.delivery.reason.announcesFiring && Set($0.firing).isSuperset(of: firing) }
-        let isNews = (keepsNews || !followsFailure) && delivery.reason.announcesFiring && isKnown != true
+        let isNews =
+            (policy.prefersNewest || !followsFailure) && delivery.reason.announcesFiring && isKnown != true
         let isStep = delivery.reason.escalation != nil
         // One level of the integration's `priority` outweighs an escalation step and new alerts together.
         let levels = 3 * delivery.integration.priority + (isStep ? 1 : 0) + (isNews ? 1 : 0)

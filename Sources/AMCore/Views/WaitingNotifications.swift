@@ -28,7 +28,7 @@ extension AlertmanagerView {
 
     /// The number of queued notifications for each kind of integration that has a queue. Sorted by kind.
     package var waitingCounts: [(kind: String, count: Int)] {
-        Dictionary(queues.all.map { ($0.destination.kind, $0.items.count) }, uniquingKeysWith: +)
+        Dictionary(queues.all.map { ($0.key.destination.kind, $0.items.count) }, uniquingKeysWith: +)
             .map { (kind: $0.key, count: $0.value) }.sorted { $0.kind < $1.kind }
     }
 
@@ -39,7 +39,7 @@ extension AlertmanagerView {
                 now - ($0.delivery.firstFlushedAt ?? now) > Self.longWait
             }
             let pace: String =
-                queue.isForRateLimited ? "for the service's rate limit" : "for its pause of \(queue.interval)"
+                queue.policy.pacesAll ? "for its pause of \(queue.interval)" : "for the service's rate limit"
             let cause = queue.health.failingSince == nil ? pace : "because attempts fail"
             return late.map {
                 "notifications to \($0.delivery.id.name) have waited more than "
