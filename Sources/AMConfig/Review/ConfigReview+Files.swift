@@ -66,6 +66,34 @@ extension ConfigReview {
             }
         }
     }
+
+    /// The settings that name PEM files, whose comments may have any encoding.
+    private static let pemKeys: Set<String> = [
+        "ca_file", "cert_file", "key_file", "client_certificate_key_file",
+    ]
+
+    /// Finds secret files that are not text, each at its first use. `namedFiles` would lack those of `http_headers`,
+    /// and of a `bearer_token_file`, which loading has moved to another key.
+    mutating func reviewSecretFiles(_ files: FileAccess) {
+        var named: [(path: ConfigPath, value: YAMLOutput)] = []
+        written.section.print(written.document).eachField { entry, path in
+            if entry.key == "files", case .list(let elements) = entry.value {
+                named += elements.map { (path, $0) }
+            } else if entry.key.hasSuffix("_file"), !Self.pemKeys.contains(entry.key) {
+                named.append((path, entry.value))
+            }
+        }
+        var seen: Set<String> = [""]
+        for (path, value) in named {
+            guard case .text(let file) = value, seen.insert(file).inserted,
+                let content = try? files.read(file),
+                case .failure(let failure) = SecretFileText.secret(in: content, of: file)
+            else { continue }
+            add(
+                .warning, "file-not-text", at: path, "\(path): \(failure.text)",
+                suggestion: "Each notification that needs this secret fails.")
+        }
+    }
 }
 
 extension WrittenConfiguration {

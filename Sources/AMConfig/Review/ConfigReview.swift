@@ -47,7 +47,10 @@ extension Configuration {
         review.reviewEntries()
         review.reviewDeprecated()
         review.reviewTemplatePatterns(templates, files)
-        if options.looksForFiles { review.reviewFiles(files) }
+        if options.looksForFiles {
+            review.reviewFiles(files)
+            review.reviewSecretFiles(files)
+        }
         review.reviewProblems()
         return written.directoryProblems + located(review.findings)
     }

@@ -20,16 +20,18 @@ enum EndingServices {
     }
 
     /// Warns about a webhook of an Office 365 connector.
-    /// - Parameter file: The key `webhook_url_file` if an `msteams_configs` entry sets it, otherwise empty.
-    ///   That integration works only with connectors, so the warning is given without reading the file.
+    /// - Parameter isInFile: Whether an `msteams_configs` entry has its URL in a file. That is only a note, because
+    ///   the file is not read, and may name a workflow.
     /// Source: Microsoft 365 developer blog, "Retirement of Office 365 connectors within Microsoft Teams".
-    fileprivate static func connector(_ url: WebURL?, file: String = "") -> [ReviewFinding] {
+    fileprivate static func connector(_ url: WebURL?, isInFile: Bool = false) -> [ReviewFinding] {
         let isConnector = isHost(
             url, below: "webhook.office.com", "outlook.office.com", "outlook.office365.com")
-        guard isConnector || !file.isEmpty else { return [] }
+        guard isConnector || isInFile else { return [] }
         return ends(
-            file.isEmpty ? "webhook_url" : file,
-            "Office 365 connectors ended in May 2026: nobody gets what is sent there",
+            isInFile ? "webhook_url_file" : "webhook_url",
+            "Office 365 connectors ended in May 2026: nobody gets what is sent "
+                + (isInFile ? "to one" : "there"),
+            isInFile ? .note : .warning,
             suggestion: "Make a workflow in Teams (When a Teams webhook request is received) and give its "
                 + "address to msteamsv2_configs.")
     }
@@ -73,7 +75,7 @@ enum EndingServices {
 
 extension MSTeamsSection {
     package func review() -> [ReviewFinding] {
-        EndingServices.connector(webhookURL, file: webhookURLFile.isEmpty ? "" : "webhook_url_file")
+        EndingServices.connector(webhookURL, isInFile: !webhookURLFile.isEmpty)
     }
 }
 

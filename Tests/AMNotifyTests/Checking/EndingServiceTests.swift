@@ -40,7 +40,7 @@ struct EndingServiceTests {
         ),
         ("msteamsv2", "{webhook_url: 'https://x.logic.azure.com:443/w'}", ["webhook_url: note service-ends"]),
         ("msteams", "{webhook_url: 'http://proxy/webhook.office.com'}", []),
-        ("msteams", "{webhook_url_file: /u}", ["webhook_url_file: warning service-ends"]),
+        ("msteams", "{webhook_url_file: /u}", ["webhook_url_file: note service-ends"]),
         ("msteamsv2", "{webhook_url_file: /u}", []),
         ("opsgenie", "{api_key: k}", ["api_url: warning service-ends"]),
         (
