@@ -25,6 +25,15 @@ import Testing
         #expect(wrong == [], "run make docs")
     }
 
+    /// In a group with several severities, the common label is empty, and a critical alert leaves as a warning.
+    @Test func `an example that reads the common severity groups by it`() throws {
+        for kind in IntegrationCatalogue.known.names {
+            let text: String = try VectorFile.text("../../examples/integrations/\(kind).yml")
+            let isGrouped: Bool = text.contains("\n  group_by: [alertname, severity]\n")
+            #expect(isGrouped || !text.contains(".CommonLabels.severity"), "\(kind)")
+        }
+    }
+
     @Test func `a kind defines only templates with its own name`() {
         for kind in IntegrationCatalogue.known.kinds {
             let names = kind.defaultTemplates.split(separator: "\n").filter { $0.hasPrefix("{{ define ") }

@@ -4,6 +4,7 @@
 # a list item.
 route:
   receiver: dingtalk
+  group_by: [alertname, severity]
 receivers:
   - name: dingtalk
     dingtalk_configs:

@@ -4,6 +4,7 @@
 # `text` has at most 16,383 characters.
 route:
   receiver: mattermost
+  group_by: [alertname, severity]
 receivers:
   - name: mattermost
     mattermost_configs:

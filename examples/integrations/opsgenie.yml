@@ -7,6 +7,7 @@ global:
   opsgenie_api_key_file: /etc/amserver/opsgenie-key
 route:
   receiver: opsgenie
+  group_by: [alertname, severity]
 receivers:
   - name: opsgenie
     opsgenie_configs:

@@ -3,6 +3,7 @@
 # Triggers an incident for each group, and updates and resolves it. An event has at most 512,000 bytes.
 route:
   receiver: pagerduty
+  group_by: [alertname, severity]
 receivers:
   - name: pagerduty
     pagerduty_configs:

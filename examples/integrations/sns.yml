@@ -3,6 +3,7 @@
 # Publishes to a topic, a phone number or an endpoint.
 route:
   receiver: sns
+  group_by: [alertname, severity]
 receivers:
   - name: sns
     sns_configs:

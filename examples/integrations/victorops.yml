@@ -5,6 +5,7 @@ global:
   victorops_api_key_file: /etc/amserver/victorops-key
 route:
   receiver: victorops
+  group_by: [alertname, severity]
 receivers:
   - name: victorops
     victorops_configs:
