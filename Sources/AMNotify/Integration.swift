@@ -2,7 +2,7 @@ internal import AMBytes
 package import AMModel
 internal import AMText
 
-/// Sends notifications to one kind of service.
+/// Sends notifications to one kind of service. Most are a `SingleRequestIntegration`.
 ///
 /// An *entry* is one item of a receiver's list such as `slack_configs`, and configures one integration. It is
 /// decoded into a *section* type such as `SlackSection`, inherits from `global:` and is validated. The
@@ -49,6 +49,8 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     var retryAfter = GoDuration.zero
     /// The length, in Unicode scalars, to which `text` is truncated after redaction. Nil means no limit.
     var maxTextLength: Int?
+    /// Whether a template has exceeded a limit, so that it may succeed with fewer alerts.
+    var exceedsTemplateLimit: Bool = false
 
     package init(
         _ text: String, mayRetry: Bool, reason: FailureReason = .other, isFromTemplate: Bool = false
@@ -57,6 +59,13 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
         self.text = text
         self.mayRetry = mayRetry
         self.reason = reason
+    }
+
+    /// Returns a copy with a prefix added to the error message.
+    func prefixed(_ prefix: String) -> DeliveryFailure {
+        var copy = self
+        copy.text = prefix + text
+        return copy
     }
 }
 

@@ -66,7 +66,7 @@ package struct CompiledTemplate: Sendable {
         case .failure(let error, _): throw error
         case .image(let image):
             if context.nesting >= RenderContext.maximumNesting {
-                throw image.programs[0].error(at: -1, "exceeded maximum depth of renderings")
+                throw image.programs[0].error(at: -1, "exceeded maximum depth of renderings", .limit)
             }
             context.nesting += 1
             defer { context.nesting -= 1 }

@@ -46,6 +46,9 @@ import Testing
         ("text/html; charset=utf-8", "<form>", true), ("", "\n<!DOCTYPE html><title>Sign in</title>", true),
         ("application/json", #"{"ok":false}"#, true), ("application/json", #"{"rows":1}"#, false),
         ("text/plain", "done", false), ("text/xml", "<result/>", false),
+        ("text/html; charset=utf-8", "OK", false),
+        ("text/html", "", false), ("application/xhtml+xml", "1", false),
+        ("text/html", String(repeating: "\n", count: 600) + "<!-- Notice -->\n<title>Sign in</title>", true),
     ])
     func `a webhook fails if that redirect ends in HTML, and otherwise warns once`(
         type: String, body: String, fails: Bool

@@ -1,6 +1,9 @@
+import AMConfig
+import AMCore
 import AMMessages
 import AMNotify
 import AMText
+import Synchronization
 import Testing
 
 /// Secrets in files as editors and tools write them: with a line end after them, or blanks around them.
@@ -47,6 +50,37 @@ import Testing
             #expect(end.sent.isEmpty, "\(kind) \(entry)")
             #expect(
                 "\(end.outcome)".contains("read \(path): the file has a NUL byte"), "\(kind): \(end.outcome)")
+        }
+    }
+
+    /// The other examples leave their files to the HTTP client or a login, or read them when they are built.
+    /// Telegram retries every failure, as in Alertmanager.
+    @Test(arguments: [false, true])
+    func `an unreadable file ends the attempt, which is retried only after a timeout`(isTimeout: Bool)
+        async throws
+    {
+        let resources = IntegrationResources(
+            files: FileAccess(read: { _ in Array("s".utf8) }, glob: { _ in [] }))
+        let others: Set<String> = [
+            "email", "incidentio", "jira", "rocketchat", "sns", "telegram", "webex", "webhook",
+        ]
+        for entry in try SampleEntry.examplesWithFiles() where !others.contains(entry.kind) {
+            let ready = try entry.load().receivers[0].build(resources)[0]
+            let calls = Mutex<[String]>([])
+            let context = IntegrationContext(
+                http: { request in
+                    calls.withLock { $0.append("request") }
+                    return Attempts.refuses(request)
+                },
+                readFile: { _ in
+                    calls.withLock { $0.append("read") }
+                    return .failure(TextFailure("unreadable", isTimeout: isTimeout))
+                }, externalURL: "", userAgent: "", millisecondsLeft: { _ in 9_000 })
+            let notification = OneAttempt.notification(ready.reference, isResolved: false)
+            let outcome = await DeliveryAttempt.make(notification, by: ready.integration, over: context)
+                .summary
+            #expect(outcome.hasPrefix(isTimeout ? "retry" : "failed"), "\(entry.kind): \(outcome)")
+            #expect(outcome.hasSuffix("unreadable") && calls.withLock { $0 } == ["read"], "\(entry.kind)")
         }
     }
 

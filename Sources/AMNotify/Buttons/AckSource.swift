@@ -44,7 +44,7 @@ package struct AckSources: Sendable {
 
     /// The paths of the files with tokens. Sorted, without duplicates.
     package var files: [String] {
-        Set(entries.compactMap { if case .file(let path) = $0.source.token { path } else { nil } }).sorted()
+        Set(entries.compactMap(\.source.token.path)).sorted()
     }
 
     /// Stores the result of reading one of `files`. After a read error, the file's previous token is kept.

@@ -52,23 +52,11 @@ final class AttemptHTTPClient: Sendable {
     ) async throws(DeliveryFailure) -> IncomingResponse {
         let message = timeoutText
         let outcome = await context.http(request("POST", url, body, extra, as: "application/json"))
-        return try Self.response(in: outcome, timeoutText: message)
-    }
-
-    /// Like `post`, but with any method and content type.
-    @inline(never)
-    func response(
-        to method: String, _ url: String, _ body: [UInt8], _ extra: [HTTPFields.Field] = [],
-        as type: String? = "application/json"
-    ) async throws(DeliveryFailure) -> IncomingResponse {
-        let message = timeoutText
-        let outcome = await context.http(request(method, url, body, extra, as: type))
-        return try Self.response(in: outcome, timeoutText: message)
+        return try outcome.mapError { $0.delivery(ownLimit: message) }.get()
     }
 
     /// The error message for a request that exceeds the integration's timeout, or nil if there is no such
     /// timeout or the attempt's deadline comes first. Read it before the request is sent.
-    @inline(never)
     var timeoutText: String? {
         let own = Int(min(limit.nanoseconds / 1_000_000, Int64(Int32.max)))
         guard own > 0 && own < context.millisecondsLeft(notification) else { return nil }
@@ -86,7 +74,7 @@ final class AttemptHTTPClient: Sendable {
     }
 
     @inline(never)
-    private func request(
+    func request(
         _ method: String, _ url: String, _ body: [UInt8], _ extra: [HTTPFields.Field], as type: String?
     ) -> OutgoingRequest {
         var fields = [HTTPFields.Field("User-Agent", userAgent)]
@@ -94,16 +82,6 @@ final class AttemptHTTPClient: Sendable {
         return OutgoingRequest(
             method: method, url: url, headers: HTTPFields(fields + extra), body: body, options: client,
             timeoutMilliseconds: milliseconds, keptBodyLimit: 1 << 20)
-    }
-
-    @inline(never)
-    private static func response(
-        in outcome: Result<IncomingResponse, TransportFailure>, timeoutText: String?
-    ) throws(DeliveryFailure) -> IncomingResponse {
-        switch outcome {
-        case .success(let response): return response
-        case .failure(let failure): throw failure.delivery(ownLimit: timeoutText)
-        }
     }
 
     private var milliseconds: Int {

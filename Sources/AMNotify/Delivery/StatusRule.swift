@@ -5,14 +5,12 @@ internal import AMModel
 /// success, 5xx is retried, everything else is a failure. `DeliveryAttempt` also retries every 429.
 enum StatusRule {
     /// - Throws: `DeliveryFailure` with the body as details.
-    @inline(never)
     static func check(_ response: IncomingResponse) throws(DeliveryFailure) {
         try check(response, details: String(decoding: response.body, as: UTF8.self))
     }
 
     /// - Throws: `DeliveryFailure` with these details, if there are any.
     /// - Parameter alsoRetried: The statuses that are retried besides 5xx.
-    @inline(never)
     static func check(
         _ response: IncomingResponse, details: @autoclosure () -> String, alsoRetried: Set<Int> = []
     ) throws(DeliveryFailure) {

@@ -5,7 +5,6 @@ extension TransportFailure {
     /// Converts this error to a `DeliveryFailure`. Its message omits the URL unless `isURLShown` is true.
     /// - Parameter ownLimit: The message to use if the integration's own timeout expired, or nil if it has
     ///   none.
-    @inline(never)
     func delivery(ownLimit: String?, isURLShown: Bool = false) -> DeliveryFailure {
         let shown = isURLShown ? text : redactedText
         switch kind {

@@ -35,21 +35,14 @@ enum SecretAddress: Sendable {
         }
     }
 
-    /// The current value.
-    /// - Parameter key: The name of the file setting, for the error message.
-    /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
-    func current(
-        _ context: IntegrationContext, key: String = "webhook_url_file"
-    ) async throws(DeliveryFailure) -> String {
-        try await current(context, errorPrefix: "read \(key): ")
-    }
+    /// Nil if the secret is in the configuration.
+    var path: String? { if case .file(let path) = self { path } else { nil } }
 
-    /// Returns the current value.
-    /// - Parameter errorPrefix: The beginning of the error message if the file cannot be read.
-    func current(_ context: IntegrationContext, errorPrefix: String) async throws(DeliveryFailure) -> String {
-        switch self {
-        case .url(let url): url
-        case .file(let path): try await context.secret(of: path, errorPrefix: errorPrefix)
-        }
+    /// - Throws: The errors of `SecretValues.content`.
+    func value(
+        in secrets: SecretValues, errorPrefix: String = "read webhook_url_file: "
+    ) throws(DeliveryFailure) -> String {
+        guard let path else { return written }
+        return try secrets.content(of: path, errorPrefix: errorPrefix)
     }
 }

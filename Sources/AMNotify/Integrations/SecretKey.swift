@@ -30,11 +30,13 @@ struct SecretKey: Sendable {
         }
     }
 
-    /// Returns the current value without surrounding whitespace, or an empty string if neither key is set.
+    /// Nil if the secret is in the configuration, or is not set.
+    var path: String? { SecretAddress(secret, file: file).path }
+
+    /// Returns the value without surrounding whitespace, or an empty string if neither key is set.
     /// - Throws: An error if the file is empty or cannot be read. Only a timeout is retryable.
-    @inline(never)
-    func current(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
-        let text = try await SecretAddress(secret, file: file).current(context, key: key + "_file")
+    func value(in secrets: SecretValues) throws(DeliveryFailure) -> String {
+        let text = try SecretAddress(secret, file: file).value(in: secrets, errorPrefix: "read \(key)_file: ")
         if text.isEmpty, !file.isEmpty {
             throw DeliveryFailure("read \(key)_file: \(file) is empty", mayRetry: false)
         }

@@ -16,43 +16,16 @@ enum SecretText: Sendable {
         }
     }
 
-    /// The current template.
-    /// - Parameter errorPrefix: The beginning of the error message if the file cannot be read.
-    /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
-    @inline(never)
-    func template(_ context: IntegrationContext, errorPrefix: String) async throws(DeliveryFailure)
-        -> MessageTemplate
-    {
+    /// Nil if the secret is in the configuration.
+    var path: String? { if case .file(let path, _) = self { path } else { nil } }
+
+    /// - Throws: The errors of `SecretValues.content`.
+    func template(in secrets: SecretValues, errorPrefix: String) throws(DeliveryFailure) -> MessageTemplate {
         switch self {
-        case .text(let template): return template
+        case .text(let template): template
         case .file(let path, let set):
-            let content = try await context.secret(of: path, errorPrefix: errorPrefix)
-            return MessageTemplate(content, as: .text, in: set).asSecret()
-        }
-    }
-}
-
-extension IntegrationContext {
-    /// Reads a secret from a file.
-    /// - Parameter errorPrefix: The beginning of the error message.
-    /// - Throws: An error if the file cannot be read. Only a timeout is retryable.
-    @inline(never)
-    func secret(of path: String, errorPrefix: String) async throws(DeliveryFailure) -> String {
-        switch await readFile(path).secret(of: path) {
-        case .success(let secret): return secret
-        case .failure(let failure):
-            throw DeliveryFailure(errorPrefix + failure.text, mayRetry: failure.isTimeout)
-        }
-    }
-}
-
-extension Result where Success == [UInt8], Failure == TextFailure {
-    /// The secret in the file that was read from `path`.
-    func secret(of path: String, without padding: SecretFileText.Padding = .whiteSpace) -> Result<
-        String, TextFailure
-    > {
-        flatMap {
-            SecretFileText.secret(in: $0, of: path, without: padding).mapError { TextFailure($0.text) }
+            MessageTemplate(try secrets.content(of: path, errorPrefix: errorPrefix), as: .text, in: set)
+                .asSecret()
         }
     }
 }

@@ -10,7 +10,6 @@ enum TeamsCard {
 
     /// A request whose text is shortened to what Teams accepts.
     /// - Parameter body: Makes the request from a title and a text.
-    @inline(never)
     static func fitting(
         _ rendering: Rendering, title: String, text: MessageTemplate, _ body: (String, String) -> [UInt8]
     ) -> [UInt8] {
@@ -25,13 +24,12 @@ enum TeamsCard {
     /// the body: `Webhook message delivery failed with error: Microsoft Teams endpoint returned HTTP error
     /// 429 …`.
     /// - Throws: An error with the body. It is retryable if the body reports 429, 5xx or no status.
-    @inline(never)
-    static func check(_ response: IncomingResponse) throws(DeliveryFailure) {
+    static func receipt(for response: IncomingResponse) throws(DeliveryFailure) -> Receipt {
         try StatusRule.check(response)
         let text = String(decoding: response.body, as: UTF8.self).trimmingWhiteSpace()
         let lowercased = text.lowercased()
         guard !lowercased.hasPrefix("{"), lowercased.contains("error") || lowercased.contains("failed") else {
-            return
+            return Receipt()
         }
         let number = lowercased.firstRange(of: "http error ").map { lowercased[$0.upperBound...].prefix(3) }
         let status = number.flatMap { Int($0) }

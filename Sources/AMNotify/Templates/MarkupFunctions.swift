@@ -33,7 +33,8 @@ enum MarkupFunctions {
             let markup = markup(context)
             guard markup != .none, case .string(let text, _) = arguments[0] else { return arguments[0] }
             if text.count > maxBytes {
-                throw TemplateCallError("exceeded maximum size of texts to escape (\(maxBytes) bytes)")
+                throw TemplateCallError(
+                    "exceeded maximum size of texts to escape (\(maxBytes) bytes)", .limit)
             }
             return .text(TemplateText(markup.escape(text.bytes)))
         }

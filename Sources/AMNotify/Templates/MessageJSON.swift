@@ -6,7 +6,7 @@ internal import AMText
 struct MessageJSON {
     let notification: Notification
     /// The alerts that are sent, in order.
-    let alerts: ArraySlice<NotifiedAlert>
+    let alerts: [NotifiedAlert]
     /// The number of alerts that are left out.
     let truncated: Int
     let externalURL: String
@@ -18,17 +18,15 @@ struct MessageJSON {
     init(_ notification: Notification, maxAlerts: Int, externalURL: String) {
         self.notification = notification
         self.externalURL = externalURL
-        let kept = maxAlerts > 0 ? min(maxAlerts, notification.alerts.count) : notification.alerts.count
-        alerts = notification.alerts.prefix(kept)
-        truncated = notification.alerts.count - kept
+        alerts = notification.listedAlerts(atMost: maxAlerts)
+        truncated = notification.alerts.count - alerts.count
     }
 
     /// - Parameter limit: The maximum number of alerts to list. The other fields still cover all alerts.
     func bytes(showing limit: Int = .max) -> [UInt8] {
         var out = ByteBuilder(capacity: 1280 + alerts.count * 768)
         field("{\"receiver\":", Regexp.quoteMeta(notification.receiver), &out)
-        let isFiring = alerts.contains { !$0.isResolved }
-        field(",\"status\":", isFiring ? "firing" : "resolved", &out)
+        field(",\"status\":", notification.isFiring ? "firing" : "resolved", &out)
         out.append(",\"alerts\":[")
         var (labels, annotations) = (CommonLabels(), CommonLabels())
         var body = ByteBuilder()

@@ -30,10 +30,10 @@ struct PlainMessage {
 
     /// The text without a line ending after the last line.
     /// - Parameter error: The error of the template, or nil if its result was blank.
-    func text(error: String?) -> String {
+    func text(listing alerts: [NotifiedAlert], error: String?) -> String {
         var lines = [title, ""]
-        append("Alerts Firing", notification.alerts.filter { !$0.isResolved }, to: &lines)
-        append("Alerts Resolved", notification.alerts.filter(\.isResolved), to: &lines)
+        append("Alerts Firing", alerts.filter { !$0.isResolved }, to: &lines)
+        append("Alerts Resolved", alerts.filter(\.isResolved), to: &lines)
         lines.append("Alertmanager: \(externalURL)/#/\(linkedPage)")
         if let error { lines.append("The template of this message failed: \(error)") }
         return lines.joined(separator: "\n")

@@ -10,7 +10,7 @@ extension Rendering {
         do throws(DeliveryFailure) {
             return try text(template)
         } catch {
-            note(error.text, in: field, isReplaced: true)
+            note(error, in: field, isReplaced: true)
             return fallbackText(for: template, error: error.text)
         }
     }
@@ -25,7 +25,7 @@ extension Rendering {
         do throws(DeliveryFailure) {
             return try text(template)
         } catch {
-            note(error.text, in: field, isReplaced: true)
+            note(error, in: field, isReplaced: true)
             return markup.escape(plainTitle)
         }
     }
@@ -45,7 +45,7 @@ extension Rendering {
         do throws(DeliveryFailure) {
             return try text(template)
         } catch {
-            note(error.text, in: field)
+            note(error, in: field)
             return other
         }
     }
@@ -61,14 +61,16 @@ extension Rendering {
     }
 
     /// Reports that a field's template failed.
-    func note(_ error: String, in field: String, isReplaced: Bool = false) {
-        context.reportTemplateFailure(
-            notification, TemplateFailure(field: field, error: error, isReplaced: isReplaced))
+    func note(_ error: DeliveryFailure, in field: String, isReplaced: Bool = false) {
+        var failure = TemplateFailure(field: field, error: error.text, isReplaced: isReplaced)
+        failure.exceedsLimit = error.exceedsTemplateLimit
+        context.reportTemplateFailure(notification, failure)
     }
 
     /// Returns the fallback `PlainMessage`, escaped for the template's field.
     func fallbackText(for template: MessageTemplate, error: String?) -> String {
-        let facts = PlainMessage(notification, externalURL: context.externalURL).text(error: error)
+        let facts = PlainMessage(notification, externalURL: context.externalURL).text(
+            listing: listedAlerts, error: error)
         return template.engine == .html ? PlainMessage.asHTML(facts) : markup.escape(facts)
     }
 }

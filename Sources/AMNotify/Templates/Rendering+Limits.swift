@@ -12,7 +12,7 @@ extension Rendering {
     func withinLimits<Message>(_ render: (Rendering) -> Message) -> Message {
         var (message, failures): (Message, [TemplateFailure]) = collectingFailures(render)
         if let exceeded = failures.first(where: \.exceedsLimit) {
-            let alerts: [NotifiedAlert] = notification.alerts.sorted { $0.urgency < $1.urgency }
+            let alerts: [NotifiedAlert] = listedAlerts.sorted { $0.urgency < $1.urgency }
             var count: Int = alerts.count
             for divisor in Self.divisors where count > 1 {
                 count = max(1, alerts.count / divisor)
@@ -47,11 +47,6 @@ extension Rendering {
 
 private final class CollectedFailures: Sendable {
     let all: Mutex<[TemplateFailure]> = Mutex([])
-}
-
-extension TemplateFailure {
-    /// The error of each limit of a rendering has these words.
-    fileprivate var exceedsLimit: Bool { error.contains(": exceeded maximum ") }
 }
 
 extension NotifiedAlert {

@@ -1,4 +1,4 @@
-package import AMBytes
+internal import AMBytes
 package import AMModel
 internal import AMTemplate
 internal import AMText
@@ -6,27 +6,34 @@ internal import AMText
 /// Renders the templates of one attempt. The template data is computed once and shared by all fields of the
 /// message.
 package struct Rendering: Sendable {
-    @Indirect package private(set) var notification: Notification
+    package let notification: Notification
     @Indirect var context: IntegrationContext
     var data: TemplateData
+    /// The alerts that the message lists.
+    let listedAlerts: [NotifiedAlert]
     /// The markup that the service reads.
     private(set) var markup: TextMarkup
 
     /// - Parameters:
     ///   - notification: The notification, whose route labels must already be rendered.
     ///   - markup: The markup that the service reads. The built-in templates escape for it.
+    ///   - maxAlerts: The setting `max_alerts`, or 0.
     @inline(never)
-    package init(_ notification: Notification, over context: IntegrationContext, markup: TextMarkup = .none) {
+    package init(
+        _ notification: Notification, over context: IntegrationContext, markup: TextMarkup = .none,
+        maxAlerts: Int = 0
+    ) {
         self.notification = notification
         self.context = context
         self.markup = markup
+        listedAlerts = notification.listedAlerts(atMost: maxAlerts)
         data = TemplateData(
             TemplateData.Sources(
                 receiver: notification.receiver, alerts: notification.alerts, reason: notification.reason,
                 groupLabels: notification.groupLabels, routeLabels: notification.routeLabels,
                 externalURL: context.externalURL, localZone: context.localZone, ackURL: notification.ackURL,
                 stepCause: notification.stepCause, groupingDelay: notification.groupingDelay,
-                hasAckButton: notification.buttonToken != nil),
+                hasAckButton: notification.buttonToken != nil, listed: listedAlerts),
             routeLabelsAreRendered: true)
     }
 
@@ -62,7 +69,9 @@ package struct Rendering: Sendable {
             return try compiled.render(
                 .pointer(data), at: notification.flushedAt, attachment: MarkupScope(markup))
         } catch {
-            throw DeliveryFailure(error.message, mayRetry: false, isFromTemplate: true)
+            var failure = DeliveryFailure(error.message, mayRetry: false, isFromTemplate: true)
+            failure.exceedsTemplateLimit = error.kind == .limit
+            throw failure
         }
     }
 }

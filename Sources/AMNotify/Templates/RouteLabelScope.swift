@@ -39,7 +39,7 @@ final class RouteLabelScope {
             rendered[name] = text
             return text
         } catch {
-            throw TemplateCallError(error.message)
+            throw TemplateCallError(error.message, error.kind)
         }
     }
 }

@@ -95,12 +95,15 @@ extension TemplateData {
         var stepCause: StepCause?
         var groupingDelay = GoDuration.zero
         var hasAckButton: Bool = false
+        /// The alerts for `.Alerts` and the common labels, or nil for all. The status and the summary always cover
+        /// `alerts`, so that a message does not say "resolved" while an omitted alert fires.
+        var listed: [NotifiedAlert]?
     }
 
     /// Source: template/template.go Template.Data.
     convenience init(_ sources: Sources, routeLabelsAreRendered: Bool) {
-        let alerts = sources.alerts
-        let isFiring = alerts.contains { !$0.isResolved }
+        let alerts = sources.listed ?? sources.alerts
+        let isFiring = sources.alerts.contains { !$0.isResolved }
         let local = GoLocation.local(sources.localZone)
         let common = [
             Self.commonLabelsIndex: LazyValue { KeyValues.value(CommonLabels.labels(of: alerts)) },
@@ -117,7 +120,7 @@ extension TemplateData {
                 .text(sources.externalURL), .text(sources.ackURL),
             ],
             about: Subject(
-                alerts: alerts, groupLabels: sources.groupLabels, externalURL: sources.externalURL,
+                alerts: sources.alerts, groupLabels: sources.groupLabels, externalURL: sources.externalURL,
                 reason: sources.reason, stepCause: sources.stepCause, groupingDelay: sources.groupingDelay,
                 hasAckButton: sources.hasAckButton),
             routeLabelsAreRendered: routeLabelsAreRendered, common: common)

@@ -6,6 +6,8 @@ package struct TemplateFailure: Sendable, Equatable, CustomStringConvertible {
     package internal(set) var error: String
     /// Whether a fallback text (`PlainMessage`) replaces the field. Otherwise the field is omitted.
     package let isReplaced: Bool
+    /// Whether the template has exceeded a limit, so that it may succeed with fewer alerts.
+    var exceedsLimit: Bool = false
 
     package init(field: String, error: String, isReplaced: Bool = false) {
         self.field = field

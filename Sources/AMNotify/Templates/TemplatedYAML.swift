@@ -1,4 +1,5 @@
 package import AMConfig
+internal import AMModel
 package import AMText
 
 /// A free-form part of a configuration (`payload`, `details`, `fields`) whose strings are templates, compiled
@@ -6,7 +7,7 @@ package import AMText
 /// Source: template/template.go DeepCopyWithTemplate.
 package struct TemplatedYAML: Sendable {
     private indirect enum Part: Sendable {
-        /// Anything but a string stays as it is.
+        /// It is sent as it is.
         case value(YAMLValue)
         case template(MessageTemplate)
         case list([Part])
@@ -16,8 +17,10 @@ package struct TemplatedYAML: Sendable {
     private let root: Part
 
     /// Keys of maps that are not strings are left out.
-    package init(_ value: YAMLValue, _ resources: IntegrationResources) {
-        root = Self.part(value, resources)
+    /// - Parameter keepsStringsInMaps: Whether a constant string anywhere inside a map stays a string, as Jira
+    ///   needs for `{id: "20417"}`.
+    package init(_ value: YAMLValue, _ resources: IntegrationResources, keepsStringsInMaps: Bool = false) {
+        root = Self.part(value, resources, keepsStrings: (here: false, inMaps: keepsStringsInMaps))
     }
 
     /// Renders the whole value.
@@ -40,7 +43,7 @@ package struct TemplatedYAML: Sendable {
         do throws(DeliveryFailure) {
             return try rendered(rendering)
         } catch {
-            rendering.note(error.text, in: field)
+            rendering.note(error, in: field)
             return nil
         }
     }
@@ -52,7 +55,7 @@ package struct TemplatedYAML: Sendable {
             do throws(DeliveryFailure) {
                 return .text(try rendering.text(template))
             } catch {
-                rendering.note(error.text, in: field, isReplaced: true)
+                rendering.note(error, in: field, isReplaced: true)
                 return .facts(rendering.fallbackText(for: template, error: error.text))
             }
         }
@@ -66,15 +69,21 @@ package struct TemplatedYAML: Sendable {
         case facts(String)
     }
 
-    private static func part(_ value: YAMLValue, _ resources: IntegrationResources) -> Part {
+    private static func part(
+        _ value: YAMLValue, _ resources: IntegrationResources, keepsStrings: (here: Bool, inMaps: Bool)
+    ) -> Part {
         switch value {
+        case .text(let text) where keepsStrings.here && !text.containsBytes(of: "{{"):
+            // `'"20417"'` is how Alertmanager's users keep a string, so it still loses its inner quotes.
+            .value(.text((try? JSONValue(parsing: Array(text.utf8)))?.string ?? text))
         case .text(let text): .template(resources.text(text))
-        case .list(let values): .list(values.map { part($0, resources) })
+        case .list(let values): .list(values.map { part($0, resources, keepsStrings: keepsStrings) })
         case .map(let pairs):
             .map(
                 pairs.compactMap { pair in
                     guard case .text(let key) = pair.key else { return nil }
-                    return (resources.text(key), part(pair.value, resources))
+                    let inner = (here: keepsStrings.inMaps, inMaps: keepsStrings.inMaps)
+                    return (resources.text(key), part(pair.value, resources, keepsStrings: inner))
                 })
         case .null, .bool, .int, .uint, .float: .value(value)
         }

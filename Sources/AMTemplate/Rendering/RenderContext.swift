@@ -75,7 +75,8 @@ extension RenderContext {
     /// - Throws: An error if it is too long.
     package static func pattern(_ text: TemplateText) throws(TemplateCallError) -> TemplateText {
         if text.count > maximumPattern {
-            throw TemplateCallError("exceeded maximum size of patterns and layouts (\(maximumPattern) bytes)")
+            throw TemplateCallError(
+                "exceeded maximum size of patterns and layouts (\(maximumPattern) bytes)", .limit)
         }
         return text
     }
@@ -109,7 +110,7 @@ extension RenderContext {
         guard case .string(let text, _) = result else { return }
         stringBytesLeft -= text.count
         if stringBytesLeft < 0 {
-            throw TemplateCallError("exceeded maximum size of all texts (\(limits.texts) bytes)")
+            throw TemplateCallError("exceeded maximum size of all texts (\(limits.texts) bytes)", .limit)
         }
     }
 
@@ -118,13 +119,13 @@ extension RenderContext {
     /// - Throws: An error if the value is too large.
     func charge(_ value: TemplateValue) throws(TemplateCallError) {
         if value.depth > Self.maximumValueDepth {
-            throw TemplateCallError("exceeded maximum depth of values (\(Self.maximumValueDepth))")
+            throw TemplateCallError("exceeded maximum depth of values (\(Self.maximumValueDepth))", .limit)
         }
         switch value {
         case .string(let text, _):
             let count = text.count
             if count > limits.output {
-                throw TemplateCallError("exceeded maximum text size (\(limits.output) bytes)")
+                throw TemplateCallError("exceeded maximum text size (\(limits.output) bytes)", .limit)
             }
             limits.steps -= count >> 6
         case .list(let list): limits.steps -= list.elements.count >> 2

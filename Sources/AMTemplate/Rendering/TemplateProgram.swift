@@ -169,10 +169,10 @@ final class TemplateProgram: Sendable {
     }
 
     /// Creates an execution error at a node of this program.
-    func error(at site: Int32, _ message: String) -> TemplateError {
+    func error(at site: Int32, _ message: String, _ kind: TemplateError.Kind = .execution) -> TemplateError {
         var out: [UInt8] = []
         name.withBytes { Quote.append($0, to: &out) }
-        guard site >= 0 else { return TemplateError(.execution, "template: \(name.string): \(message)") }
+        guard site >= 0 else { return TemplateError(kind, "template: \(name.string): \(message)") }
         let found = tables.sites[Int(site)]
         let (line, column) = source.location(of: found.position)
         out.append(contentsOf: " at <".utf8)
@@ -185,6 +185,6 @@ final class TemplateProgram: Sendable {
         }
         out.append(contentsOf: ">: \(message)".utf8)
         return TemplateError(
-            .execution, "template: \(source.name):\(line):\(column): executing \(GoUTF8.string(out))")
+            kind, "template: \(source.name):\(line):\(column): executing \(GoUTF8.string(out))")
     }
 }

@@ -99,7 +99,7 @@ extension TemplateRenderer {
             steps = context.limits.steps
             return value
         } catch {
-            throw program.error(at: site, "error calling \(method.name): \(error.message)")
+            throw program.error(at: site, "error calling \(method.name): \(error.message)", error.kind)
         }
     }
 }
@@ -151,7 +151,7 @@ extension TemplateRenderer {
             stack.append(value)
         } catch {
             (site, steps) = (call.site, min(steps, context.limits.steps))
-            throw failure("error calling \(call.function.name): \(error.message)")
+            throw failure("error calling \(call.function.name): \(error.message)", error.kind)
         }
     }
 

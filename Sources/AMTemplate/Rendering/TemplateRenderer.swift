@@ -103,7 +103,9 @@ struct TemplateRenderer {
         for _ in 1..<max(1, program.tables.variableNames.count) { variables.append(Variable()) }
     }
 
-    mutating func failure(_ message: String) -> TemplateError { program.error(at: site, message) }
+    mutating func failure(_ message: String, _ kind: TemplateError.Kind = .execution) -> TemplateError {
+        program.error(at: site, message, kind)
+    }
 }
 
 // MARK: - The interpreter
@@ -114,7 +116,7 @@ extension TemplateRenderer {
         var literals = program.literals
         while true {
             steps -= 1
-            if steps < 0 { throw failure("exceeded maximum number of steps") }
+            if steps < 0 { throw failure("exceeded maximum number of steps", .limit) }
             let instruction = code[counter]
             counter += 1
             switch instruction {
@@ -217,7 +219,7 @@ extension TemplateRenderer {
 
     private mutating func checkOutput(adding count: Int) throws(TemplateError) {
         if count > context.limits.output - out.count {
-            throw failure("exceeded maximum output size (\(context.limits.output) bytes)")
+            throw failure("exceeded maximum output size (\(context.limits.output) bytes)", .limit)
         }
     }
 
@@ -287,10 +289,10 @@ extension TemplateRenderer {
             throw failure("template \(GoUTF8.string(name)) not defined")
         }
         if frames.count >= context.limits.depth {
-            throw failure("exceeded maximum template depth (\(context.limits.depth))")
+            throw failure("exceeded maximum template depth (\(context.limits.depth))", .limit)
         }
         if variables.count > Self.maximumVariables {
-            throw failure("exceeded maximum number of variables (\(Self.maximumVariables))")
+            throw failure("exceeded maximum number of variables (\(Self.maximumVariables))", .limit)
         }
     }
 

@@ -40,7 +40,7 @@ enum SprigLists {
     {
         context.limits.steps -= stepsPerElement
         try context.chargeResult(.text(text))
-        if context.isExhausted { throw TemplateCallError("exceeded maximum number of steps") }
+        if context.isExhausted { throw TemplateCallError("exceeded maximum number of steps", .limit) }
         return text
     }
 

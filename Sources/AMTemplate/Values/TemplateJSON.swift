@@ -28,7 +28,7 @@ package enum TemplateJSON {
 
         mutating func append(_ value: TemplateValue, depth: Int) throws(TemplateCallError) {
             guard out.count <= end else {
-                throw TemplateCallError("exceeded maximum text size (\(limit) bytes)")
+                throw TemplateCallError("exceeded maximum text size (\(limit) bytes)", .limit)
             }
             guard depth < Self.maximumDepth else {
                 throw TemplateCallError("json: unsupported value: encountered a cycle via \(value.typeName)")

@@ -1,4 +1,5 @@
 import AMBytes
+import AMConfig
 import AMMessages
 import AMText
 import Synchronization
@@ -37,7 +38,7 @@ import Testing
             _ = try await conversation.deliver(
                 MailConversation.Envelope(
                     from: .success(from), recipients: .success(recipients),
-                    message: .success(Array("x\r\n".utf8))))
+                    message: LazyValue { Array("x\r\n".utf8) }))
         } catch {
             failure = error.text
         }
@@ -103,7 +104,7 @@ import Testing
     @Test func `a failed write is reported with the response that was still unread`() async {
         var conversation = MailConversation(ClosedConnection(), Self.transport())
         let envelope = MailConversation.Envelope(
-            from: .success("a@a.test"), recipients: .success(["b@a.test"]), message: .success([]))
+            from: .success("a@a.test"), recipients: .success(["b@a.test"]), message: LazyValue { [] })
         let failure = await #expect(throws: MailConversation.Failure.self) {
             try await conversation.deliver(envelope)
         }

@@ -63,7 +63,7 @@ import Testing
     @Test func `only the copies have a short timeout`() async throws {
         let (rig, plain) = (try Self.rig(), try MailRig())
         #expect(await [rig.attempt(), plain.attempt()] == ["delivered", "delivered"])
-        #expect(rig.seen.timeouts.dropLast() == [30_000, 300_000] && plain.seen.timeouts.count == 1)
+        #expect(rig.seen.timeouts.dropLast() == [8_000, 300_000] && plain.seen.timeouts.count == 1)
     }
 
     @Test func `a message that is deferred keeps its copies for the retry`() async throws {
@@ -73,6 +73,37 @@ import Testing
         rig.change { $0.messageReplies.removeAll() }
         #expect(await rig.attempt() == "delivered")
         #expect(rig.seen.mails == ["a b c d"] && rig.seen.servers.count == 2)
+    }
+
+    @Test(arguments: [421, 451, 452])
+    func `a retry that is deferred too is sent at once without copies`(code: Int) async throws {
+        let rig: MailRig = try Self.rig()
+        rig.change { $0.messageReplies["d"] = code }
+        #expect(await rig.attempt().hasPrefix("retry: delivery failure: \(code)"))
+        #expect(await rig.attempt { $0.attempt = 2 } == "delivered")
+        #expect(rig.seen.mails == ["a b"] && rig.seen.reported == ["c@x.test", "d@x.test"])
+    }
+
+    @Test func `a server that defers every message does not cost the copies`() async throws {
+        let (rig, plain) = (try Self.rig(), try MailRig())
+        for one in [rig, plain] {
+            one.change { $0.messageReplies["a"] = 451 }
+            #expect(await one.attempt { $0.attempt = 2 }.hasPrefix("retry: delivery failure: 451"))
+        }
+        #expect(plain.seen.servers.count == 1)
+        rig.change { $0.messageReplies.removeAll() }
+        #expect(await rig.attempt { $0.attempt = 3 } == "delivered")
+        #expect(rig.seen.mails == ["a b c d"] && rig.seen.reported.isEmpty)
+    }
+
+    @Test func `the body is rendered after the greeting, and once for both sessions`() async throws {
+        let rig = try MailRig("to: a@x.test, html: '', text: '{{ .No.Such }}', headers: {Cc: c@x.test}")
+        rig.change { $0.greets = false }
+        #expect(await rig.attempt().hasPrefix("retry"))
+        #expect(rig.seen.failedFields.isEmpty)
+        rig.change { ($0.greets, $0.messageReplies) = (true, ["c": 554]) }
+        #expect(await rig.attempt() == "delivered")
+        #expect(rig.seen.servers.count == 3 && rig.seen.failedFields == ["text"])
     }
 
     @Test(arguments: [

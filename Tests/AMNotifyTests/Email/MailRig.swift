@@ -30,6 +30,8 @@ final class MailRig: Sendable {
         var servers: [MailServer] = []
         var tokenRequests: [OAuth2Options] = []
         var reported: [String] = []
+        /// The fields whose templates have failed.
+        var failedFields: [String] = []
     }
 
     private let state = Mutex(State())
@@ -87,6 +89,9 @@ final class MailRig: Sendable {
         context.machine.now = { [self] in seen.now }
         context.mail = connector.withLock { $0 } ?? .closed
         context.reportRejectedRecipient = { [self] _, address, _ in change { $0.reported.append(address) } }
+        context.reportTemplateFailure = { [self] _, failure in
+            change { $0.failedFields.append(failure.field) }
+        }
         let ending = await DeliveryAttempt.make(notification, by: ready.integration, over: context)
         switch ending.result {
         case .delivered: return ending.unreached.map { "partial: \($0)" } ?? "delivered"

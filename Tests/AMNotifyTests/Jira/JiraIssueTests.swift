@@ -148,6 +148,20 @@ import Testing
         #expect(faults == [])
     }
 
+    @Test(arguments: [
+        (#"{id: "20417", size: 7}"#, #"{"id":"20417","size":7}"#), (#"{name: "1.10"}"#, #"{"name":"1.10"}"#),
+        (#"{value: "true", child: {value: "[EU]"}}"#, #"{"child":{"value":"[EU]"},"value":"true"}"#),
+        (#"[{id: "7"}, {ids: ["8"]}]"#, #"[{"id":"7"},{"ids":["8"]}]"#),
+        (#"{id: '"15129"'}"#, #"{"id":"15129"}"#), (#"{size: "{{ len .Alerts }}"}"#, #"{"size":1}"#),
+        (#""300""#, "300"), (#"["300"]"#, "[300]"), (#"'{"id": 8}'"#, #"{"id":8}"#),
+    ])
+    func `only a constant inside a field's map stays a string`(written: String, sent: String) async throws {
+        let attempts = try Self.attempts(
+            2, ", fields: {customfield_1: \(written)}", service: Self.rejecting([]))
+        #expect(await attempts.attempt() == "delivered")
+        #expect(try Self.fields(attempts)?["customfield_1"] == JSONValue(parsing: Array(sent.utf8)))
+    }
+
     @Test func `if the old search is gone, the new one is used`() async throws {
         let attempts = try Self.attempts(2) { request in
             request.url.hasSuffix("/search")

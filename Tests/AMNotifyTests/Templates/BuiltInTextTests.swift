@@ -48,7 +48,10 @@ struct BuiltInTextTests {
         }
 
         var webhook: [UInt8] { MessageJSON(notification, maxAlerts: 0, externalURL: "http://am").bytes() }
-        var fallback: String { PlainMessage(notification, externalURL: "http://am").text(error: nil) }
+        var fallback: String {
+            PlainMessage(notification, externalURL: "http://am").text(
+                listing: notification.alerts, error: nil)
+        }
 
         func rendering(_ markup: TextMarkup = .none) -> Rendering {
             let context = IntegrationContext(

@@ -24,18 +24,19 @@ import Testing
 
     /// Returns `delivered`, or `retry` or `failed` with the reason and the error text.
     private static func attempt(
-        _ address: Webhook.Address = .url(resources.text("http://h/secret")), timeout: GoDuration = .zero,
+        _ address: String = "url: 'http://h/secret'", timeout: GoDuration = .zero,
         file: Result<[UInt8], TextFailure> = .failure(TextFailure("open /u: no such file or directory")),
         _ service: @escaping @Sendable (OutgoingRequest) -> Result<IncomingResponse, TransportFailure>
-    ) async -> String {
-        let webhook = Webhook(address: address, maxAlerts: 0, timeout: timeout, client: HTTPClientOptions())
+    ) async throws -> String {
+        let entry = try SampleEntry("webhook", "{\(address), timeout: \(timeout)}")
+        let webhook = try entry.load().receivers[0].build(resources)[0].integration
         let context = IntegrationContext(
             http: { service($0) }, readFile: { _ in file }, externalURL: "http://am", userAgent: "AM/1",
             millisecondsLeft: { _ in 9_000 })
         return await DeliveryAttempt.make(notification, by: webhook, over: context).summary
     }
 
-    @Test func `the status decides`() async {
+    @Test func `the status decides`() async throws {
         let table: [(Int, String, String)] = [
             (200, "", "delivered"), (204, "", "delivered"), (299, "what", "delivered"),
             (300, "", "failed, other: unexpected status code 300"),
@@ -51,7 +52,7 @@ import Testing
         ]
         var faults: [String] = []
         for (status, body, expected) in table {
-            let result = await Self.attempt { _ in
+            let result = try await Self.attempt { _ in
                 .success(IncomingResponse(status: status, body: Array(body.utf8)))
             }
             if result != expected { faults.append("\(status): \(result)") }
@@ -60,7 +61,7 @@ import Testing
     }
 
     @Test func `no transport failure shows the URL, and each says whether a retry makes sense`()
-        async
+        async throws
     {
         let table: [(TransportFailure.Kind, GoDuration, String)] = [
             (.timeout, .zero, "retry, contextDeadlineExceeded: Post \"<redacted>\": why"),
@@ -75,7 +76,7 @@ import Testing
         ]
         var faults: [String] = []
         for (kind, timeout, expected) in table {
-            let result = await Self.attempt(timeout: timeout) { request in
+            let result = try await Self.attempt(timeout: timeout) { request in
                 .failure(TransportFailure(kind, operation: "Post", url: request.url, cause: "why"))
             }
             if result != expected { faults.append("\(kind): \(result)") }
@@ -83,10 +84,10 @@ import Testing
         #expect(faults == [])
     }
 
-    @Test func `an attempt gets the shorter of its own time limit and the time of the flush`() async {
+    @Test func `an attempt gets the shorter of its own time limit and the time of the flush`() async throws {
         let limits = Mutex<[Int]>([])
         for timeout in [GoDuration.zero, .milliseconds(300), .seconds(60)] {
-            _ = await Self.attempt(timeout: timeout) { request in
+            _ = try await Self.attempt(timeout: timeout) { request in
                 limits.withLock { $0.append(request.timeoutMilliseconds) }
                 return .success(IncomingResponse(status: 200))
             }
@@ -94,20 +95,20 @@ import Testing
         #expect(limits.withLock { $0 } == [9_000, 300, 9_000])
     }
 
-    @Test func `a URL in a file is read at each attempt, without the white space around it`() async {
+    @Test func `a URL in a file is read at each attempt, without the white space around it`() async throws {
         let urls = Mutex<[String]>([])
         let texts = [" http://h/a \n", "\thttp://h/b", "  \n", "http://h/{{ .Status }}"]
         var results: [String] = []
         for text in texts {
             results.append(
-                await Self.attempt(.file("/u", Self.resources.templates), file: .success(Array(text.utf8))) {
+                try await Self.attempt("url_file: /u", file: .success(Array(text.utf8))) {
                     request in
                     urls.withLock { $0.append(request.url) }
                     return .success(IncomingResponse(status: 200))
                 })
         }
         results.append(
-            await Self.attempt(.file("/u", Self.resources.templates)) { _ in
+            try await Self.attempt("url_file: /u") { _ in
                 .success(IncomingResponse(status: 200))
             })
         let expected = [

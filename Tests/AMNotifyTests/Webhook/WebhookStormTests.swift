@@ -43,7 +43,19 @@ import Testing
         #expect(attempts.lines.map(\.message) == warnings)
     }
 
-    @Test(arguments: [exceeding(above: 0), "{{ if gt (len .Alerts) 1 }}{{ .No.Such }}{{ end }}"])
+    @Test func `a limit keeps only alerts that max_alerts admits`() async throws {
+        let text: String = Self.exceeding(above: 60) + Self.facts
+        let attempts = try Attempts(
+            "webhook", "{url: 'http://h/', max_alerts: 102, payload: {text: '\(text)'}}")
+        #expect(await attempts.attempt(Self.alerts) == "delivered")
+        #expect(attempts.sent.map { $0.text.trimmingWhiteSpace() } == [#"{"text":"firing 51 2 p100a"}"#])
+    }
+
+    /// The last error quotes the words of a limit.
+    @Test(arguments: [
+        exceeding(above: 0), "{{ if gt (len .Alerts) 1 }}{{ .No.Such }}{{ end }}",
+        #"{{ if gt (len .Alerts) 1 }}{{ match "(: exceeded maximum size" "" }}{{ end }}"#,
+    ])
     func `another error, or a limit that one alert exceeds, sends the facts of all alerts`(template: String)
         async throws
     {

@@ -1,4 +1,3 @@
-import AMBytes
 import AMConfig
 import AMMessages
 import AMModel
@@ -9,7 +8,7 @@ struct Chat: Sendable {
     let title: MessageTemplate
     let message: MessageTemplate
     let mentions: MessageTemplate
-    @Indirect var client: HTTPClientOptions
+    let client: HTTPClientOptions
 
     /// - Throws: An error if the client's settings are invalid.
     init(_ keys: ChatKeys, mentions: String = "", _ resources: IntegrationResources) throws(ConfigError) {
@@ -20,7 +19,7 @@ struct Chat: Sendable {
     }
 }
 
-/// Renders and sends the message of one attempt to a chat service.
+/// Renders the message of one attempt to a chat service.
 struct ChatMessage {
     /// The maximum length of the title, in Unicode scalars.
     private static let maxTitleLength = 200
@@ -29,20 +28,16 @@ struct ChatMessage {
     /// Plain text of one line, never blank.
     let title: String
     private let chat: Chat
-    private let sender: AttemptHTTPClient
 
-    @inline(never)
     init(_ chat: Chat, _ notification: Notification, over context: IntegrationContext, markup: TextMarkup) {
         self.chat = chat
         rendering = Rendering(notification, over: context, markup: markup)
-        sender = AttemptHTTPClient(notification, over: context, by: chat.client)
         let line = rendering.plain.mainTitle(chat.title, "title").onOneLine.trimmingWhiteSpace()
         title = rendering.cut(line, toRunes: Self.maxTitleLength, warning: "Truncated title")
     }
 
     /// Renders the `mentions` setting. Nobody is mentioned unless the notification `asksForAttention`.
     /// - Parameter isUsable: Whether the service can mention this ID, which may be `all`.
-    @inline(never)
     func mentions(where isUsable: (String) -> Bool = { _ in true }) -> Mentions {
         guard rendering.notification.asksForAttention else { return Mentions() }
         let mentions = Mentions(rendering.plain.optional(chat.mentions, "mentions"), where: isUsable)
@@ -77,31 +72,9 @@ struct ChatMessage {
         rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])
         return framed(rendering.shortened(whole, of: chat.message) { fits(framed($0)) })
     }
-
-    /// Sends a request.
-    /// - Throws: The transport error, without the URL.
-    func send(
-        _ body: [UInt8], to url: String, method: String = "POST"
-    ) async throws(DeliveryFailure) -> IncomingResponse {
-        try await sender.response(to: method, url, body)
-    }
-}
-
-extension Notification {
-    /// Whether the recipient has to act: an alert is firing and unacknowledged, and the notification does not
-    /// just report an acknowledgement, a silence or a handover.
-    var asksForAttention: Bool {
-        !reason.isNotice && needsAcknowledgement
-    }
 }
 
 extension String {
-    /// The items between commas, without the whitespace around them and without empty ones.
-    var commaSeparated: [String] {
-        utf8.split(separator: UInt8(ascii: ","))
-            .map { String(decoding: $0, as: UTF8.self).trimmingWhiteSpace() }.filter { !$0.isEmpty }
-    }
-
     /// Returns the URL with `parameters` appended. Existing parameters are unchanged and take precedence.
     func addingQuery(_ parameters: [(String, String)]) -> String {
         let url = String(prefix { $0 != "#" })

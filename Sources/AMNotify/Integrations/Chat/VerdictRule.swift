@@ -30,11 +30,9 @@ struct VerdictRule: Sendable {
     /// Codes for a temporary server error.
     var busy: Set<String> = []
 
-    /// Checks that the service accepted the message.
     /// - Throws: The service's error. Rate limits, `busy` codes, 5xx, and a 2xx without `successMarker` are
     ///   retryable.
-    @inline(never)
-    func check(_ response: IncomingResponse) throws(DeliveryFailure) {
+    func receipt(for response: IncomingResponse) throws(DeliveryFailure) -> Receipt {
         let json = response.boundedJSON
         // Google nests its errors in an `error` object.
         let rejection = json["error"]?.object == nil ? json : json["error"] ?? .null
@@ -56,7 +54,7 @@ struct VerdictRule: Sendable {
             if denied.contains(code) { failure.reason = .authError }
             if busy.contains(code) { (failure.mayRetry, failure.reason) = (true, .serverError) }
         } else if isAccepted {
-            if hasSuccessMarker(by: json) { return }
+            if hasSuccessMarker(by: json) { return Receipt() }
             failure.text = "status code \(status) without a confirmation from \(service): \(body)"
             (failure.mayRetry, failure.reason) = (true, .other)
         }

@@ -1,11 +1,12 @@
 import AMBytes
 import AMConfig
+import AMMessages
 import AMModel
 import AMText
 
 /// Posts each notification as Markdown to a DingTalk group, through the webhook of a custom bot.
 /// Source: DingTalk, "Custom bot sends group messages" and "Custom bot security settings".
-struct DingTalk: Integration {
+final class DingTalk: SingleRequestIntegration {
     /// The maximum size of the request, in bytes.
     private static let maxRequestBytes = 20_000
     /// DingTalk does not document 130101, 300001, 300005 and 660026; its users report them.
@@ -24,9 +25,11 @@ struct DingTalk: Integration {
         secret = section.signingKey
     }
 
-    func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    var secretFiles: [String?] { [address.path, secret.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         let message = ChatMessage(chat, notification, over: context, markup: .inert)
         let mentions = message.mentions()
         // A mentioned user must be both in the text and in `at`. DingTalk itself adds the text for `isAtAll`.
@@ -35,11 +38,13 @@ struct DingTalk: Integration {
         let text = message.text(after: message.heading(bold: "**"), before: line) {
             body($0).count <= Self.maxRequestBytes
         }
-        try Self.verdict.check(try await message.send(body(text), to: signedURL(context)))
-        return Receipt()
+        return ServiceRequest(url: try signedURL(secrets, context), body: body(text), client: chat.client)
     }
 
-    @inline(never)
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try Self.verdict.receipt(for: exchange.response)
+    }
+
     private static func body(title: String, text: String, _ mentions: Mentions) -> [UInt8] {
         var at = JSONObject()
         at.texts("atMobiles", mentions.people.filter(Mentions.isPhoneNumber))
@@ -52,11 +57,12 @@ struct DingTalk: Integration {
         return body.body()
     }
 
-    @inline(never)
-    private func signedURL(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
-        let url = try await address.current(context)
+    private func signedURL(_ secrets: SecretValues, _ context: IntegrationContext) throws(DeliveryFailure)
+        -> String
+    {
+        let url = try address.value(in: secrets)
         guard secret.isSet else { return url }
-        let key = try await secret.current(context)
+        let key = try secret.value(in: secrets)
         let now = context.machine.now()
         let time = String(now.seconds * 1_000 + Int64(now.nanoseconds / 1_000_000))
         let signature = Base64.standard.encode(

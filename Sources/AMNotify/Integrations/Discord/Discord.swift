@@ -1,6 +1,6 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Posts each notification as an embed to a webhook of Discord.
@@ -8,7 +8,7 @@ internal import AMText
 /// Responses follow `StatusRule`, and the URL is a secret. Requests have `wait=true`, so that Discord
 /// responds only after it has posted the message. Without it, Discord reports success even for a message that
 /// it then loses.
-package struct Discord: Integration {
+final class Discord: SingleRequestIntegration {
     private let address: SecretAddress
     private let client: HTTPClientOptions
     private let content: MessageTemplate
@@ -34,20 +34,23 @@ package struct Discord: Integration {
         avatarURL = section.avatarURL
     }
 
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    var secretFiles: [String?] { [address.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
+        let url = Self.waiting(try address.value(in: secrets))
         let rendering = Rendering(notification, over: context, markup: .markdown)
-        let url = Self.waiting(try await address.current(context))
-        let response = try await AttemptHTTPClient(notification, over: context, by: client).post(
-            body(rendering), to: url)
-        try StatusRule.check(response)
+        return ServiceRequest(url: url, body: body(rendering), client: client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try StatusRule.check(exchange.response)
         return Receipt()
     }
 
     /// The URL with `wait=true`, unless it has that parameter already.
     /// Source: Discord, "Execute Webhook".
-    @inline(never)
     private static func waiting(_ url: String) -> String {
         let parts = url.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         guard parts.count == 2, !parts[1].isEmpty else { return "\(parts[0])?wait=true" }
@@ -56,7 +59,6 @@ package struct Discord: Integration {
     }
 
     /// Source: notify/discord/discord.go.
-    @inline(never)
     private func body(_ rendering: Rendering) -> [UInt8] {
         let title = rendering.cut(rendering.title(title, "title"), toRunes: 256, warning: "Truncated title")
         let rendered = rendering.message(message, "message")
@@ -99,9 +101,4 @@ package struct Discord: Integration {
         body.textIfAny("avatar_url", avatar)
         return body.body()
     }
-}
-
-extension Notification {
-    /// Whether some alert fires.
-    var isFiring: Bool { alerts.contains { !$0.isResolved } }
 }

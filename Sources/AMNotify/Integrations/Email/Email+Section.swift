@@ -1,18 +1,9 @@
 internal import AMBytes
-package import AMConfig
+internal import AMConfig
 internal import AMMessages
 internal import AMTemplate
 
 extension Email {
-    package init(_ section: EmailSection, _ resources: IntegrationResources) throws(ConfigError) {
-        self.section = section
-        templates = resources.cache
-        tls = try HTTPClientOptions.TLS(readLater: section.smtp.tls ?? TLSClientSettings())
-        indirectTokens = try section.smtp.authXOAuth2.map { (settings) throws(ConfigError) in
-            Indirect(wrappedValue: try OAuth2Options(settings, proxy: ProxySettings(), resources.files))
-        }
-    }
-
     var from: MessageTemplate { MessageTemplate(section.from, as: .text, in: templates) }
     var to: MessageTemplate { MessageTemplate(section.to, as: .text, in: templates) }
     var text: MessageTemplate { MessageTemplate(section.text, as: .text, in: templates) }

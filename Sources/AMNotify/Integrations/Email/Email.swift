@@ -2,6 +2,7 @@ internal import AMBytes
 internal import AMConfig
 internal import AMMessages
 package import AMModel
+internal import AMTemplate
 internal import AMText
 
 /// Sends each notification as an email, over a connection of its own.
@@ -10,7 +11,7 @@ internal import AMText
 /// the server temporarily rejects (defers) only some recipients, the retries go only to them. Only the
 /// addresses in `to` decide the outcome, and not the copies.
 /// Source: notify/email/email.go.
-package struct Email: Integration {
+package final class Email: Integration {
     /// How email clients join emails into threads.
     enum Threading: Sendable {
         case none
@@ -38,7 +39,16 @@ package struct Email: Integration {
     /// How long the first attempt waits for the server's greeting, in milliseconds.
     private static let firstGreetingWait = 60_000
 
-    /// The rendered email of one attempt, and who still needs it.
+    init(_ section: EmailSection, _ resources: IntegrationResources) throws(ConfigError) {
+        self.section = section
+        templates = resources.cache
+        tls = try HTTPClientOptions.TLS(readLater: section.smtp.tls ?? TLSClientSettings())
+        indirectTokens = try section.smtp.authXOAuth2.map { (settings) throws(ConfigError) in
+            Indirect(wrappedValue: try OAuth2Options(settings, proxy: ProxySettings(), resources.files))
+        }
+    }
+
+    /// The email of one attempt, and who still needs it.
     private final class Draft {
         let envelope: MailConversation.Envelope
         /// The addresses in `to`.
@@ -246,8 +256,8 @@ package struct Email: Integration {
     private func transport(_ notification: Notification, _ context: IntegrationContext) async
         -> Indirect<EmailTransport>
     {
-        let password = await read(password, without: .whiteSpace, context)
-        let secret = await read(secret, without: .lineEnds, context)
+        let password = await read(self.password, without: .whiteSpace, context)
+        let secret = await read(self.secret, without: .lineEnds, context)
         var transport = EmailTransport(
             smarthost: smarthost, host: host, hello: smtp.hello, requiresTLS: requiresTLS,
             username: smtp.authUsername,
@@ -265,14 +275,16 @@ package struct Email: Integration {
 }
 
 extension Email {
-    /// The sender, the recipients and the message. They are made before the client connects.
+    /// Renders the addresses and the headers. The body is rendered only when the server is ready for it, because
+    /// in a storm thousands of attempts wait for a connection.
     @inline(never)
     private func makeDraft(_ notification: Notification, _ context: IntegrationContext) -> Draft {
         let rendering = Rendering(notification, over: context)
         let written: [EmailMessage.Header] = renderedHeaders(rendering)
         let envelope = MailConversation.Envelope(
             from: sender(rendering), recipients: recipients(rendering),
-            message: .success(message(under: written.filter { $0.name != "Bcc" }, rendering, context)))
+            message: LazyValue { [self] in message(under: written, notification, context) },
+            isRetry: notification.attempt > 1)
         let progress: MailProgress = context.mail.unfinished.resume(notification, at: context.machine.now())
         return Draft(envelope, MailCopies(written), progress)
     }
@@ -310,7 +322,7 @@ extension Email {
                 written.append(.init(name: header.name, value: try rendering.text(header.value)))
             } catch {
                 let value = standard(header.name, rendering)
-                rendering.note(error.text, in: "headers.\(header.name)", isReplaced: value != nil)
+                rendering.note(error, in: "headers.\(header.name)", isReplaced: value != nil)
                 if let value { written.append(.init(name: header.name, value: value)) }
             }
         }
@@ -318,9 +330,10 @@ extension Email {
     }
 
     private func message(
-        under headers: [EmailMessage.Header], _ rendering: Rendering, _ context: IntegrationContext
+        under headers: [EmailMessage.Header], _ notification: Notification, _ context: IntegrationContext
     ) -> [UInt8] {
-        var written: [EmailMessage.Header] = headers
+        let rendering = Rendering(notification, over: context)
+        var written: [EmailMessage.Header] = headers.filter { $0.name != "Bcc" }
         let now = context.machine.now()
         var plain = rendering.message(text, "text")
         var page = rendering.message(html, "html")
@@ -338,7 +351,7 @@ extension Email {
         }
         return EmailMessage(
             headers: written, sentAt: now, zone: context.mail.zone, number: context.machine.randomSource(),
-            hostname: context.mail.hostname, thread: thread(rendering.notification, now, context.mail.zone),
+            hostname: context.mail.hostname, thread: thread(notification, now, context.mail.zone),
             boundary: Hex.encode(boundary.prefix(30)), text: plain, html: page
         ).bytes()
     }

@@ -1,4 +1,5 @@
 internal import AMBytes
+internal import AMConfig
 internal import AMMessages
 internal import AMText
 
@@ -16,12 +17,14 @@ struct MailConversation {
         var isFromTemplate: Bool = false
     }
 
-    /// The email to send. If a part could not be rendered or parsed, it holds the error, which is thrown when
-    /// the session reaches the command that needs the part.
+    /// The email to send. If an address could not be rendered or parsed, it holds the error, which is thrown
+    /// when the session reaches the command that needs the address.
     struct Envelope {
         var from: Result<String, Failure>
         var recipients: Result<[String], Failure>
-        var message: Result<[UInt8], Failure>
+        var message: LazyValue<[UInt8]>
+        /// Whether an earlier attempt has failed.
+        var isRetry: Bool = false
         /// Further recipients, which are added to the first transaction if the server accepts one of `recipients`.
         var copies: [String] = []
     }
@@ -38,7 +41,8 @@ struct MailConversation {
     private(set) var refused: [RejectedRecipient] = []
     /// The copies that the server rejected, temporarily or permanently.
     private(set) var failedCopies: [MailCopies.Failure] = []
-    /// Whether the session broke at a copy's address, or the server permanently rejected a message with copies.
+    /// Whether the session broke at a copy's address, or the server rejected a message with copies
+    /// permanently or at a retry.
     private(set) var mayHaveFailedForCopies: Bool = false
     /// The server's last reply if it was an error, or nil. If the connection then breaks, this reply is added
     /// to the error message, because it probably gives the reason.
@@ -62,8 +66,9 @@ struct MailConversation {
 
     /// The maximum size of a command with its line ending, in bytes. Source: RFC 5321 §4.5.3.1.4.
     private static let maxCommandBytes = 512
-    /// How long the server may take to accept or reject all copies.
-    private static let copiesMilliseconds: Int = 30_000
+    /// How long the server may take to accept or reject all copies. The email must then still leave within the 15
+    /// seconds after which the next node of a cluster repeats it.
+    private static let copiesMilliseconds: Int = 8_000
     /// How long to wait for the reply to QUIT, which cannot change the outcome of the session.
     private static let quitMilliseconds: Int = 1_000
 
@@ -187,13 +192,15 @@ struct MailConversation {
         }
         try await add(copies: envelope.copies)
         do throws(Failure) {
-            try await transmit(envelope.message)
+            try await transmit(envelope.message.value)
         } catch {
-            // After a temporary error, the copies go with the retry. Without a reply, the server may have the
-            // email. But 421 says that it has closed the connection, as it may after a bad address.
+            // After a first temporary error, as from greylisting, the copies go with the retry. If that is deferred
+            // too, a copy's full mailbox may be the reason. And 421 says that the server has closed the connection,
+            // as it may after a bad address. Without a reply, the server may have the email.
             let code: Int = lastRejection?.code ?? 0
-            mayHaveFailedForCopies =
-                !envelope.copies.isEmpty && (code / 100 == 5 || code == 421 && !failedCopies.isEmpty)
+            let isSuspect: Bool =
+                code / 100 == 5 || code / 100 == 4 && envelope.isRetry || code == 421 && !failedCopies.isEmpty
+            mayHaveFailedForCopies = !envelope.copies.isEmpty && isSuspect
             throw error
         }
         accepted += taken
@@ -214,9 +221,7 @@ struct MailConversation {
         mayHaveFailedForCopies = false
     }
 
-    private mutating func transmit(_ message: Result<[UInt8], Failure>) async throws(Failure) {
-        // DATA starts only when the message is complete, so that the server never gets half of it.
-        let message = try message.get()
+    private mutating func transmit(_ message: [UInt8]) async throws(Failure) {
         try expect(try await command("DATA", "send DATA command"), 354, "send DATA command")
         let stuffed = Self.stuffed(message)
         let reply = try await exchange(stuffed, "delivery failure")

@@ -1,11 +1,12 @@
 import AMBytes
 import AMConfig
+import AMMessages
 import AMModel
 import AMText
 
 /// Posts each notification as a card to a custom bot of Feishu or Lark.
 /// Source: Feishu, "Custom bot usage guide".
-struct Feishu: Integration {
+final class Feishu: Integration {
     /// The maximum size of the request, in bytes.
     private static let maxRequestBytes = 20_000
     private static let verdict = VerdictRule(
@@ -28,34 +29,37 @@ struct Feishu: Integration {
     func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
-        let url = try await address.current(context)
-        let envelope = try await envelope(context)
+        let secrets = await SecretValues(reading: [address.path, secret.path], over: context)
+        let url = try address.value(in: secrets)
+        let envelope = try envelope(secrets, context)
         let message = ChatMessage(chat, notification, over: context, markup: .entities)
         let line = message.mentions { !$0.contains("@") && !Mentions.isPhoneNumber($0) }
             .line { "<at id=\($0)></at>" }
         let body = { Self.body(envelope, message, text: $0) }
         let text = message.text(before: line) { body($0).count <= Self.maxRequestBytes }
-        let response = try await message.send(body(text), to: url)
+        let sender = AttemptHTTPClient(notification, over: context, by: chat.client)
+        let response = try await sender.post(body(text), to: url)
         guard !line.isEmpty, response.boundedJSON["msg"]?.string?.contains(Self.unknownUser) == true else {
-            try Self.verdict.check(response)
-            return Receipt()
+            return try Self.verdict.receipt(for: response)
         }
         // Resend without mentions, so that the ID of a former user does not block the alerts for everyone
         // else.
         let unmentioned = String(text.dropLast(line.count)).trimmingWhiteSpace()
-        try Self.verdict.check(try await message.send(body(unmentioned), to: url))
+        var receipt = try Self.verdict.receipt(for: try await sender.post(body(unmentioned), to: url))
         let warning = "Feishu rejected an ID in mentions; sending the message without mentions"
         message.rendering.warn(warning, [LogField("receiver", notification.receiver)])
-        return Receipt(unreached: warning)
+        receipt.unreached = warning
+        return receipt
     }
 
     /// Returns the request's JSON without the card: the message type and, if a secret is set, the signature.
-    @inline(never)
-    private func envelope(_ context: IntegrationContext) async throws(DeliveryFailure) -> JSONObject {
+    private func envelope(_ secrets: SecretValues, _ context: IntegrationContext) throws(DeliveryFailure)
+        -> JSONObject
+    {
         var envelope = JSONObject()
         envelope.text("msg_type", "interactive")
         guard secret.isSet else { return envelope }
-        let key = try await secret.current(context)
+        let key = try secret.value(in: secrets)
         let time = String(context.machine.now().seconds)
         // Feishu's scheme uses the time and the secret as the HMAC key, and signs an empty message.
         let signature = Base64.standard.encode(
@@ -66,7 +70,6 @@ struct Feishu: Integration {
         return envelope
     }
 
-    @inline(never)
     private static func body(_ envelope: JSONObject, _ message: ChatMessage, text: String) -> [UInt8] {
         var header = JSONObject()
         header.map("title", [("content", message.title), ("tag", "plain_text")])

@@ -5,7 +5,7 @@ import AMText
 
 /// Posts each notification as text to a webhook of a space in Google Chat.
 /// Source: Google Chat API, spaces.messages.create.
-struct GoogleChat: Integration {
+final class GoogleChat: SingleRequestIntegration {
     /// The maximum size of the request, in bytes.
     private static let maxRequestBytes = 32_000
     private static let verdict = VerdictRule(
@@ -21,9 +21,11 @@ struct GoogleChat: Integration {
         hasThreads = section.threading
     }
 
-    func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    var secretFiles: [String?] { [address.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         var query = [("requestId", notification.uuid)]
         var envelope = JSONObject()
         if hasThreads {
@@ -31,7 +33,7 @@ struct GoogleChat: Integration {
             query.append(("messageReplyOption", "REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD"))
             envelope.map("thread", [("threadKey", notification.groupHash)])
         }
-        let url = try await address.current(context).addingQuery(query)
+        let url = try address.value(in: secrets).addingQuery(query)
         let message = ChatMessage(chat, notification, over: context, markup: .inert)
         let line = message.mentions().line { "<users/\($0.trimmingPrefix("users/"))>" }
         func body(_ text: String) -> [UInt8] {
@@ -42,7 +44,10 @@ struct GoogleChat: Integration {
         let text = message.text(after: message.heading(bold: "*"), before: line) {
             body($0).count <= Self.maxRequestBytes
         }
-        try Self.verdict.check(try await message.send(body(text), to: url))
-        return Receipt()
+        return ServiceRequest(url: url, body: body(text), client: chat.client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try Self.verdict.receipt(for: exchange.response)
     }
 }

@@ -1,12 +1,12 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Posts each notification as JSON to an alert source of incident.io.
 ///
 /// 429 and 5xx are retried.
-package struct Incidentio: Integration {
+final class Incidentio: SingleRequestIntegration {
     /// The maximum body size that incident.io accepts, in bytes.
     private static let maxBodyBytes = 512 << 10
     /// The length, in Unicode scalars, to which annotations are truncated if a single alert is too large.
@@ -15,7 +15,7 @@ package struct Incidentio: Integration {
     private let address: SecretAddress
     private let client: HTTPClientOptions
     /// Why the token file is not text. It fails the deliveries, not the configuration.
-    private var tokenProblem: String?
+    private let tokenProblem: String?
     private let maxAlerts: Int
     private let timeout: GoDuration
     /// Sorted by name in byte order.
@@ -30,12 +30,13 @@ package struct Incidentio: Integration {
             ($0.key, resources.text($0.value))
         }
         var client = try HTTPClientOptions(section.http ?? .standard, resources.files)
+        var tokenProblem: String?
         switch try Self.token(section, resources) {
         case .success(let token)?: client.authorization = .credentials(type: "Bearer", .inline(token))
         case .failure(let failure)?: tokenProblem = failure.text + ", and reload"
         case nil: break
         }
-        self.client = client
+        (self.client, self.tokenProblem) = (client, tokenProblem)
     }
 
     private static func token(
@@ -51,32 +52,33 @@ package struct Incidentio: Integration {
         }
     }
 
+    var secretFiles: [String?] { [address.path] }
+
     /// Source: notify/incidentio/incidentio.go.
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         if let tokenProblem { throw DeliveryFailure(tokenProblem, mayRetry: false) }
-        let url = try await address.current(context, key: "url_file")
-        let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
-            to: timeout, of: "incident.io")
-        let response = try await sender.post(body(notification, context), to: url)
-        try StatusRule.check(response, details: Self.details(response.body))
+        let url = try address.value(in: secrets, errorPrefix: "read url_file: ")
+        return ServiceRequest(
+            url: url, body: body(notification, context), client: client, timeout: (timeout, "incident.io"))
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try StatusRule.check(exchange.response, details: Self.details(exchange.response.body))
         return Receipt()
     }
 
-    /// Renders `metadata`. Its templates get only the first `max_alerts` alerts.
+    /// Renders `metadata`. Its templates list only the first `max_alerts` alerts.
     private func renderedMetadata(_ notification: Notification, _ context: IntegrationContext) -> LabelSet {
         guard !metadata.isEmpty else { return LabelSet() }
-        var shown = notification
-        if maxAlerts > 0 { shown.alerts = Array(shown.alerts.prefix(maxAlerts)) }
-        let rendering = Rendering(shown, over: context)
+        let rendering = Rendering(notification, over: context, maxAlerts: maxAlerts)
         return LabelSet(
             sorted: metadata.map { Label($0.name, rendering.optional($0.value, "metadata.\($0.name)")) })
     }
 
     /// The whole notification, or as much of it as incident.io accepts: its first alert, with shorter
     /// annotations if necessary.
-    @inline(never)
     private func body(_ notification: Notification, _ context: IntegrationContext) -> [UInt8] {
         let metadata = renderedMetadata(notification, context)
         func message(_ notification: Notification) -> MessageJSON {
@@ -113,7 +115,6 @@ package struct Incidentio: Integration {
     }
 
     /// Returns the error details in a response body, or an empty string if they cannot be parsed.
-    @inline(never)
     private static func details(_ body: [UInt8]) -> String {
         guard let json = try? JSONValue(parsing: body), json.object != nil else { return "" }
         var parts: [String] = []

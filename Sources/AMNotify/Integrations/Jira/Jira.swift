@@ -8,10 +8,10 @@ internal import AMText
 ///
 /// A retry starts again by searching for the group's issue. Jira's search finds a new issue only after a delay,
 /// so the issue's key is also stored in the notification log, and a creation without a response is not retried.
-package struct Jira: Integration {
-    @Indirect private(set) var section: JiraSection
+package final class Jira: Integration {
+    let section: JiraSection
     let client: HTTPClientOptions
-    @Indirect private(set) var templates: JiraTemplates
+    let templates: JiraTemplates
 
     init(_ section: JiraSection, _ resources: IntegrationResources) throws(ConfigError) {
         self.section = section
@@ -48,7 +48,6 @@ package struct Jira: Integration {
 
     /// Creates or updates an issue. Fields that Jira rejects are left out, such as one that is not on the
     /// project's screen: an issue without a priority is better than none.
-    @inline(never)
     private func save(
         _ fields: JiraFields, in issue: JiraIssue?, _ rendering: Rendering, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> [UInt8] {
@@ -99,7 +98,6 @@ package struct Jira: Integration {
 
     /// Returns a hash of `api_url` and the project. On another site, the same key is somebody else's issue.
     /// The URL's credentials are left out, because a new password does not make it another site.
-    @inline(never)
     private func scope(of project: String) -> String {
         var site: GoURL? = section.apiURL?.joined("").url
         site?.user = nil
@@ -110,7 +108,6 @@ package struct Jira: Integration {
     /// it was moved, it is closed, or Jira does not show it. The group's label is not required, because some
     /// projects reject labels.
     /// - Throws: The transport error, or the error of a status that is retried.
-    @inline(never)
     private func remembered(
         in scope: String, _ notification: Notification, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> JiraIssue? {
@@ -144,7 +141,6 @@ package struct Jira: Integration {
 
     // MARK: The search
 
-    @inline(never)
     private func project(_ rendering: Rendering) throws(DeliveryFailure) -> String {
         do throws(DeliveryFailure) {
             return try rendering.text(templates.project)
@@ -194,7 +190,6 @@ package struct Jira: Integration {
     /// Jira Cloud treats a request with an expired token as anonymous, so a search succeeds and finds nothing.
     /// Only a header shows the difference.
     /// - Throws: An error if Jira has rejected the credentials.
-    @inline(never)
     private static func checkLogin(_ response: IncomingResponse) throws(DeliveryFailure) {
         let reasons: [String] = response.headers.all
             .filter { $0.name.equalsIgnoringASCIICase("X-Seraph-LoginReason") }
@@ -206,7 +201,6 @@ package struct Jira: Integration {
     }
 
     /// The search for the group's issue, in Jira's query language.
-    @inline(never)
     private func query(_ project: String, _ group: String, isFiring: Bool) -> String {
         var query = ""
         if !section.wontFixResolution.isEmpty {
@@ -231,7 +225,6 @@ package struct Jira: Integration {
         return section.apiType == "cloud" || section.apiType == "auto" && isCloudHost
     }
 
-    @inline(never)
     private func searchURL(_ isCloud: Bool) -> String {
         guard isCloud else { return url("search") }
         let url = url("search/jql")
@@ -248,7 +241,6 @@ package struct Jira: Integration {
     // MARK: The transition
 
     /// Closes an open issue when all alerts are resolved, and reopens a closed one when an alert fires.
-    @inline(never)
     private func move(
         _ issue: JiraIssue, _ notification: Notification, _ context: IntegrationContext
     ) async throws(DeliveryFailure) {
@@ -377,15 +369,6 @@ struct JiraIssue {
         key = known.isEmpty ? json["key"]?.string ?? "" : known
         let status = json["fields"]?["status"].flatMap { $0.isNull ? nil : $0 }
         statusCategory = status.map { $0["statusCategory"]?["key"]?.string ?? "" }
-    }
-}
-
-extension DeliveryFailure {
-    /// Returns a copy with a prefix added to the error message.
-    func prefixed(_ prefix: String) -> DeliveryFailure {
-        var copy = self
-        copy.text = prefix + text
-        return copy
     }
 }
 

@@ -25,7 +25,7 @@ struct JiraTemplates: Sendable {
         priority = resources.text(section.priority)
         issueType = resources.text(section.issueType)
         fields = section.fields.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-            .map { ($0.key, TemplatedYAML($0.value, resources)) }
+            .map { ($0.key, TemplatedYAML($0.value, resources, keepsStringsInMaps: true)) }
     }
 
     /// The maximum lengths that Jira accepts, in UTF-16 code units.

@@ -1,12 +1,12 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Posts each notification as a message card to an Office 365 connector.
 ///
-/// Responses follow `TeamsCard.check`, and the URL is a secret.
-package struct MSTeams: Integration {
+/// Responses follow `TeamsCard.receipt`, and the URL is a secret.
+final class MSTeams: SingleRequestIntegration {
     private let address: SecretAddress
     private let client: HTTPClientOptions
     private let title: MessageTemplate
@@ -24,12 +24,14 @@ package struct MSTeams: Integration {
         text = resources.text(section.text)
     }
 
+    var secretFiles: [String?] { [address.path] }
+
     /// Source: notify/msteams/msteams.go.
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         let rendering = Rendering(notification, over: context, markup: .markdown)
-        let url = try await address.current(context)
+        let url = try address.value(in: secrets)
         let summary = rendering.title(summary, "summary")
         let body = TeamsCard.fitting(rendering, title: rendering.title(title, "title"), text: text) {
             title, text in
@@ -46,9 +48,10 @@ package struct MSTeams: Integration {
             )
             return card.body()
         }
-        let response = try await AttemptHTTPClient(notification, over: context, by: client).post(
-            body, to: url)
-        try TeamsCard.check(response)
-        return Receipt()
+        return ServiceRequest(url: url, body: body, client: client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try TeamsCard.receipt(for: exchange.response)
     }
 }

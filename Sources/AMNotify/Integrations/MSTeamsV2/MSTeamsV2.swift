@@ -1,12 +1,12 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Posts each notification as an adaptive card to a workflow of Microsoft Teams.
 ///
-/// Responses follow `TeamsCard.check`, and the URL is a secret.
-package struct MSTeamsV2: Integration {
+/// Responses follow `TeamsCard.receipt`, and the URL is a secret.
+final class MSTeamsV2: SingleRequestIntegration {
     private let address: SecretAddress
     private let client: HTTPClientOptions
     private let title: MessageTemplate
@@ -19,20 +19,23 @@ package struct MSTeamsV2: Integration {
         text = resources.text(section.text)
     }
 
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    var secretFiles: [String?] { [address.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         let rendering = Rendering(notification, over: context, markup: .markdown)
-        let url = try await address.current(context)
+        let url = try address.value(in: secrets)
         let color = notification.color(
             firing: "Attention", acknowledged: "Warning", handover: "Accent", resolved: "Good")
         let body = TeamsCard.fitting(rendering, title: rendering.title(title, "title"), text: text) {
             Self.body(title: $0, text: $1, color: color)
         }
-        let response = try await AttemptHTTPClient(notification, over: context, by: client).post(
-            body, to: url)
-        try TeamsCard.check(response)
-        return Receipt()
+        return ServiceRequest(url: url, body: body, client: client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try TeamsCard.receipt(for: exchange.response)
     }
 
     /// Source: notify/msteamsv2/msteamsv2.go.

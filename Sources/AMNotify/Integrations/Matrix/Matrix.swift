@@ -5,7 +5,7 @@ import AMText
 
 /// Posts each notification to a room of Matrix, without encryption.
 /// Source: Matrix client-server API, "Sending events to a room" and "User and room mentions".
-struct Matrix: Integration {
+final class Matrix: SingleRequestIntegration {
     /// The maximum request size, in bytes. An event is limited to 65,536 bytes, including what the server
     /// adds.
     private static let maxRequestBytes = 60_000
@@ -32,11 +32,13 @@ struct Matrix: Integration {
         html = resources.html(section.html)
     }
 
-    func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
-        var chat = chat
-        chat.client.authorization = .credentials(type: "Bearer", .inline(try await token.current(context)))
+    var secretFiles: [String?] { [token.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
+        var client: HTTPClientOptions = chat.client
+        client.authorization = .credentials(type: "Bearer", .inline(try token.value(in: secrets)))
         let message = ChatMessage(chat, notification, over: context, markup: .none)
         let mentions = message.mentions(where: Self.canMention)
         let line = mentions.line { $0 == Mentions.everybody ? "@room" : $0 }
@@ -49,8 +51,11 @@ struct Matrix: Integration {
             body = Self.body(text, mentions)
         }
         let address = url.start + notification.uuid + url.query
-        try Self.verdict.check(try await message.send(body, to: address, method: "PUT"))
-        return Receipt()
+        return ServiceRequest(method: "PUT", url: address, body: body, client: client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try Self.verdict.receipt(for: exchange.response)
     }
 
     /// Whether `id` is `all` or a user ID of the form `@user:server`.
@@ -58,7 +63,6 @@ struct Matrix: Integration {
         id == Mentions.everybody || id.hasPrefix("@") && id.contains(":")
     }
 
-    @inline(never)
     private static func body(_ text: String, html: String = "", _ mentions: Mentions) -> [UInt8] {
         var body = JSONObject()
         // Use `m.text` and not `m.notice`, the usual type for bots, because clients do not alert the user for

@@ -1,12 +1,12 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Posts each notification as a message to an incoming webhook of Mattermost.
 ///
 /// Responses follow `StatusRule`, and the URL is a secret.
-package struct Mattermost: Integration {
+final class Mattermost: SingleRequestIntegration {
     private let address: SecretAddress
     private let client: HTTPClientOptions
     private let channel: MessageTemplate
@@ -46,26 +46,27 @@ package struct Mattermost: Integration {
         }
     }
 
+    var secretFiles: [String?] { [address.path] }
+
     /// Source: notify/mattermost/mattermost.go.
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         let rendering = Rendering(notification, over: context, markup: .markdown)
-        let url = try await address.current(context)
+        let url = try address.value(in: secrets)
         let channel = try rendering.required(channel, "channel")
-        let response = try await AttemptHTTPClient(notification, over: context, by: client)
-            .post(body(rendering, channel), to: url)
+        return ServiceRequest(url: url, body: body(rendering, channel), client: client, memo: channel)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
         do throws(DeliveryFailure) {
-            try StatusRule.check(response)
+            try StatusRule.check(exchange.response)
         } catch {
-            var failure = error
-            failure.text = "channel \(Quote.quote(channel)): \(error.text)"
-            throw failure
+            throw error.prefixed("channel \(Quote.quote(exchange.request.memo)): ")
         }
         return Receipt()
     }
 
-    @inline(never)
     private func body(_ rendering: Rendering, _ channel: String) -> [UInt8] {
         var result = body(rendering, channel) { text, _ in text }
         guard result.count > Self.maxBodySize else { return result }

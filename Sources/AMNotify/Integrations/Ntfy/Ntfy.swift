@@ -5,7 +5,7 @@ import AMText
 
 /// Publishes each notification to a topic of ntfy.
 /// Source: ntfy, "Publish as JSON".
-struct Ntfy: Integration {
+final class Ntfy: SingleRequestIntegration {
     /// The size limits, in bytes. ntfy turns a longer message into an attachment, and rejects a larger
     /// request. Since 2.28, it also rejects tags that are longer in total.
     private static let maxBytes = (message: 4_095, request: 8_000, tags: 512)
@@ -47,10 +47,12 @@ struct Ntfy: Integration {
         return (Int(text) ?? names[text.lowercased()]).flatMap { (1...5).contains($0) ? $0 : nil }
     }
 
-    func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
-        let topic = try await topic.current(context)
+    var secretFiles: [String?] { [topic.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
+        let topic = try topic.value(in: secrets)
         if let fault = Self.fault(ofTopic: topic) { throw DeliveryFailure(fault, mayRetry: false) }
         let message = ChatMessage(chat, notification, over: context, markup: .none)
         var needed = JSONObject(sorting: [("title", message.title), ("topic", topic)])
@@ -65,8 +67,11 @@ struct Ntfy: Integration {
         let text = message.text {
             $0.utf8.count <= Self.maxBytes.message && body($0).count <= Self.maxBytes.request
         }
-        try Self.verdict.check(try await message.send(body(text), to: url))
-        return Receipt()
+        return ServiceRequest(url: url, body: body(text), client: chat.client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try Self.verdict.receipt(for: exchange.response)
     }
 
     private func priority(_ rendering: Rendering) -> Int {
@@ -84,7 +89,6 @@ struct Ntfy: Integration {
     }
 
     /// Adds the tags, and the click URL unless the request would then use more than half of its size limit.
-    @inline(never)
     private func decorated(_ needed: JSONObject, _ rendering: Rendering) -> JSONObject {
         var tagged = needed
         let tags = fittingTags(rendering)
@@ -120,7 +124,6 @@ struct Ntfy: Integration {
 
     /// Returns the acknowledge button, or nil if the message has none. When it is pressed, the ntfy app sends
     /// a POST request to the acknowledgement link.
-    @inline(never)
     private func button(_ rendering: Rendering) -> JSONObject? {
         let notification = rendering.notification
         guard hasButton, notification.reason != .handover,

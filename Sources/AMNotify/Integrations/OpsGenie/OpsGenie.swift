@@ -8,7 +8,7 @@ internal import AMText
 ///
 /// An attempt may send several requests. After 5xx or 429, the retry starts again with the first one.
 /// Source: notify/opsgenie/opsgenie.go.
-package struct OpsGenie: Integration {
+package final class OpsGenie: Integration {
     /// The templates of a responder.
     struct Responder: Sendable {
         let id, name, username, type: MessageTemplate
@@ -74,7 +74,8 @@ package struct OpsGenie: Integration {
         let rendering = Rendering(notification, over: context)
         let steps: [Step]
         let key: String
-        let keyText = try await self.key.template(context, errorPrefix: "read key_file error: ")
+        let secrets = await SecretValues(reading: [self.key.path], over: context)
+        let keyText = try self.key.template(in: secrets, errorPrefix: "read key_file error: ")
         do throws(DeliveryFailure) {
             key = try rendering.required(keyText, "api_key").trimmingWhiteSpace()
             steps = notification.isFiring ? try creation(rendering) : [closing(rendering)]
@@ -111,7 +112,6 @@ package struct OpsGenie: Integration {
         return url.description
     }
 
-    @inline(never)
     private func closing(_ rendering: Rendering) -> Step {
         var body = JSONObject()
         body.text("source", sourceText(rendering))
@@ -124,7 +124,6 @@ package struct OpsGenie: Integration {
         Truncate.utf16(rendering.optional(source, "source"), MaxLength.source).text
     }
 
-    @inline(never)
     private func creation(_ rendering: Rendering) throws(DeliveryFailure) -> [Step] {
         let notification = rendering.notification
         let message = rendering.cut(
@@ -207,7 +206,7 @@ package struct OpsGenie: Integration {
         if objects.isEmpty, let first = failures.first {
             throw DeliveryFailure(first.description, mayRetry: false)
         }
-        for failure in failures { rendering.note(failure.error, in: failure.field) }
+        for failure in failures { rendering.context.reportTemplateFailure(rendering.notification, failure) }
         return objects
     }
 

@@ -18,12 +18,8 @@ extension PagerDuty {
     }
 
     /// Returns the request body for the Events API v1.
-    @inline(never)
-    func version1Body(
-        _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
-    ) async throws(DeliveryFailure) -> [UInt8] {
+    func version1Body(_ rendering: Rendering, _ details: JSONValue, _ serviceKey: String) -> [UInt8] {
         let notification = rendering.notification
-        let serviceKey = try await currentKey(rendering, "service", context)
         let text = summary(rendering, warning: "Truncated description")
         let clientText = notification.isFiring ? Self.short(client, "client", rendering) : ""
         let clientURLText = notification.isFiring ? Self.short(clientURL, "client_url", rendering) : ""
@@ -43,12 +39,8 @@ extension PagerDuty {
     }
 
     /// Returns the request body for the Events API v2.
-    @inline(never)
-    func version2Body(
-        _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
-    ) async throws(DeliveryFailure) -> [UInt8] {
+    func version2Body(_ rendering: Rendering, _ details: JSONValue, _ routingKey: String) -> [UInt8] {
         let notification = rendering.notification
-        let routingKey = try await currentKey(rendering, "routing", context)
         let text = summary(rendering, warning: "Truncated summary")
         let severity = Self.severity(rendering.optional(severity, "severity"))
         let classText = Self.short(classText, "class", rendering)
@@ -83,14 +75,11 @@ extension PagerDuty {
         }
     }
 
-    /// Reads the key for each attempt.
-    /// - Parameter kind: `service` or `routing`.
-    private func currentKey(
-        _ rendering: Rendering, _ kind: String, _ context: IntegrationContext
-    ) async throws(DeliveryFailure) -> String {
+    func currentKey(_ secrets: SecretValues, _ rendering: Rendering) throws(DeliveryFailure) -> String {
+        let kind: String = version == .one ? "service" : "routing"
         let template: MessageTemplate
         do throws(DeliveryFailure) {
-            template = try await key.template(context, errorPrefix: "failed to read \(kind) key from file: ")
+            template = try key.template(in: secrets, errorPrefix: "failed to read \(kind) key from file: ")
         } catch {
             throw DeliveryFailure(error.text, mayRetry: error.mayRetry, reason: .fileReadError)
         }

@@ -1,6 +1,6 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Each notification triggers or resolves a PagerDuty incident, which the digest of the group's key
@@ -9,7 +9,7 @@ internal import AMText
 /// With a routing key, version 2 of the Events API is used, and with a service key, version 1. Server errors
 /// (5xx) and rate limits are retried. A rate limit has status 429 in version 2, and 403 in version 1.
 /// Source: notify/pagerduty/pagerduty.go.
-package struct PagerDuty: Integration {
+final class PagerDuty: SingleRequestIntegration {
     /// The templates of an image.
     struct Image: Sendable {
         let source: MessageTemplate
@@ -73,44 +73,24 @@ package struct PagerDuty: Integration {
         timeout = section.timeout
     }
 
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
-        let rendering = Rendering(notification, over: context)
-        let details = renderedDetails(rendering)
-        let body =
-            switch version {
-            case .one: try await version1Body(rendering, details, context)
-            case .two: try await version2Body(rendering, details, context)
-            }
-        let sender = AttemptHTTPClient(notification, over: context, by: http).limited(
-            to: timeout, of: "pagerduty")
-        let message = sender.timeoutText.map { "\($0): \($0)" }
-        switch await sender.send("POST", url, body) {
-        case .success(let response): try check(response)
-        case .failure(let cause):
-            var failure = cause.delivery(ownLimit: message, isURLShown: true)
-            if failure.reason == .other {
-                failure.reason = cause.kind == .timeout ? .contextDeadlineExceeded : .requestError
-            }
-            let service = version == .one ? "PagerDuty v1" : "PagerDuty"
-            failure.text = "failed to post message to \(service): \(failure.text)"
-            throw failure
-        }
-        return Receipt()
-    }
+    var secretFiles: [String?] { [key.path] }
 
-    @inline(never)
-    private func renderedDetails(_ rendering: Rendering) -> JSONValue {
-        .object(
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
+        let rendering = Rendering(notification, over: context)
+        let key = try currentKey(secrets, rendering)
+        let details: JSONValue = .object(
             details.compactMap { name, value in
                 value.optional(rendering, "details.\(name)").map { (name, $0) }
             })
+        let body =
+            version == .one ? version1Body(rendering, details, key) : version2Body(rendering, details, key)
+        return ServiceRequest(url: url, body: body, client: http, timeout: (timeout, "pagerduty"))
     }
 
-    /// Checks the response status. Version 1 reports a rate limit with 403.
-    @inline(never)
-    private func check(_ response: IncomingResponse) throws(DeliveryFailure) {
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        let response: IncomingResponse = exchange.response
         do throws(DeliveryFailure) {
             try StatusRule.check(
                 response, details: Self.details(response), alsoRetried: version == .one ? [403] : [])
@@ -119,6 +99,15 @@ package struct PagerDuty: Integration {
             if version == .one, response.status == 403 { failure.reason = .rateLimited }
             throw failure
         }
+        return Receipt()
+    }
+
+    func failure(after cause: TransportFailure, timeoutText: String?) -> DeliveryFailure {
+        var failure = cause.delivery(ownLimit: timeoutText.map { "\($0): \($0)" }, isURLShown: true)
+        if failure.reason == .other {
+            failure.reason = cause.kind == .timeout ? .contextDeadlineExceeded : .requestError
+        }
+        return failure.prefixed("failed to post message to PagerDuty\(version == .one ? " v1" : ""): ")
     }
 
     /// Why PagerDuty rejects an event. Only responses with status 400 say so.

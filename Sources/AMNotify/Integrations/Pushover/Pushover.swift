@@ -1,13 +1,13 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Sends each notification to a user's devices through Pushover.
 ///
 /// All parameters are in the URL, which is therefore a secret. Responses follow `StatusRule`.
 /// Source: notify/pushover/pushover.go.
-package struct Pushover: Integration {
+final class Pushover: SingleRequestIntegration {
     private let client: HTTPClientOptions
     private let userKey, token: SecretText
     private let title, message, url, urlTitle, device, sound, priority: MessageTemplate
@@ -49,25 +49,27 @@ package struct Pushover: Integration {
         receipts = section.button.isOn ? PushoverReceipts(base: base, token: key, client: client) : nil
     }
 
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
-        let parameters = try await parameters(Rendering(notification, over: context), context)
-        let address = base + "/1/messages.json?" + URLQuery.encode(URLQuery.sorted(parameters))
-        let sender = AttemptHTTPClient(notification, over: context, by: client)
-        switch await sender.send("POST", address, as: "text/plain") {
-        case .failure(let failure): throw failure.delivery(ownLimit: nil)
-        case .success(let response):
-            try Self.check(response)
-            let hasButton = notification.buttonToken != nil && parameters.contains { $0 == ("priority", "2") }
-            return Receipt(keep: hasButton ? Self.values(keeping: response, of: notification, context) : nil)
-        }
+    var secretFiles: [String?] { [userKey.path, token.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
+        let parameters = try parameters(Rendering(notification, over: context), secrets)
+        return ServiceRequest(
+            url: base + "/1/messages.json?" + URLQuery.encode(URLQuery.sorted(parameters)),
+            contentType: "text/plain", client: client, memo: parameters.first { $0.0 == "priority" }?.1 ?? "")
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        let (response, notification) = (exchange.response, exchange.notification)
+        try Self.check(response)
+        guard notification.buttonToken != nil, exchange.request.memo == "2" else { return Receipt() }
+        return Receipt(keep: Self.values(keeping: response, of: notification, exchange.context))
     }
 
     /// Returns the notification log values that store the receipt, the ID with which Pushover is later asked
     /// whether the message was acknowledged. Returns nil if the response has no receipt. The message counts
     /// as delivered either way.
-    @inline(never)
     private static func values(
         keeping response: IncomingResponse, of notification: Notification, _ context: IntegrationContext
     ) -> [LogEntry.ReceiverPair]? {
@@ -81,7 +83,6 @@ package struct Pushover: Integration {
     }
 
     /// Applies `StatusRule`. Pushover also responds with 200 if the user has no device that gets the message.
-    @inline(never)
     private static func check(_ response: IncomingResponse) throws(DeliveryFailure) {
         try StatusRule.check(response)
         guard let info = (try? JSONValue(parsing: response.body))?["info"]?.string,
@@ -90,12 +91,11 @@ package struct Pushover: Integration {
         throw DeliveryFailure("error response from Pushover: \(info)", mayRetry: false, reason: .clientError)
     }
 
-    @inline(never)
     private func parameters(
-        _ rendering: Rendering, _ context: IntegrationContext
-    ) async throws(DeliveryFailure) -> [(String, String)] {
-        let userText = try await userKey.template(context, errorPrefix: "read user_key_file error: ")
-        let tokenText = try await token.template(context, errorPrefix: "read token_file error: ")
+        _ rendering: Rendering, _ secrets: SecretValues
+    ) throws(DeliveryFailure) -> [(String, String)] {
+        let userText = try userKey.template(in: secrets, errorPrefix: "read user_key_file error: ")
+        let tokenText = try token.template(in: secrets, errorPrefix: "read token_file error: ")
         var all = [
             ("user", try rendering.required(userText, "user_key")),
             ("token", try rendering.required(tokenText, "token")),

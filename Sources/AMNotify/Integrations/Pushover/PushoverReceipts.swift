@@ -32,7 +32,7 @@ package struct PushoverReceipts: Sendable {
         do throws(DeliveryFailure) {
             var observed = context
             collector.observe(&observed)
-            let token = try await token.current(observed)
+            let token = try token.value(in: await SecretValues(reading: [token.path], over: observed))
             let outgoing = outgoing(request, token: token, userAgent: context.userAgent)
             if let late = await collector.note(outgoing) { throw DeliveryFailure(late.text, mayRetry: true) }
             let response = try await context.http(outgoing).mapError { $0.delivery(ownLimit: nil) }.get()

@@ -6,7 +6,7 @@ internal import AMText
 /// Posts each notification as a message to a channel of Rocket.Chat.
 ///
 /// Responses follow `StatusRule`, and a 2xx must also report a success.
-package struct Rocketchat: Integration {
+package final class Rocketchat: Integration {
     /// The templates of a field.
     private struct FieldTemplates: Sendable {
         let isShort: Bool
@@ -101,14 +101,11 @@ package struct Rocketchat: Integration {
             try StatusRule.check(response)
             try Self.checkSuccess(response.body)
         } catch {
-            var failure = error
-            failure.text = "channel \(Quote.quote(channel)): \(error.text)"
-            throw failure
+            throw error.prefixed("channel \(Quote.quote(channel)): ")
         }
         return Receipt()
     }
 
-    @inline(never)
     private func body(_ rendering: Rendering, _ channel: String, maxText: Int) -> [UInt8] {
         func message(_ key: String, above attachment: JSONObject? = nil) -> String {
             guard let template = templates[key] else { return "" }
@@ -185,7 +182,6 @@ package struct Rocketchat: Integration {
     }
 
     /// Checks that a response reports a success.
-    @inline(never)
     private static func checkSuccess(_ body: [UInt8]) throws(DeliveryFailure) {
         let json: JSONValue
         do throws(JSONError) {

@@ -129,7 +129,6 @@ struct AWSAccess: Sendable {
         return url.host.hasSuffix(usual) ? String(url.host.dropLast(usual.count)) : url.host
     }
 
-    @inline(never)
     private static func isWorthAnotherTry(
         _ result: Result<IncomingResponse, TransportFailure>, _ statuses: Set<Int>
     ) -> Bool {

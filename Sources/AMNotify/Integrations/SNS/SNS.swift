@@ -10,7 +10,7 @@ internal import AMText
 /// notification is also retried if no response arrives, or if the template of `api_url` or of the target
 /// fails.
 /// Source: notify/sns/sns.go.
-package struct SNS: Integration {
+package final class SNS: Integration {
     let http: HTTPClientOptions
     let signing: SNSSection.Signing
     let usesAWSClient: Bool
@@ -64,7 +64,6 @@ package struct SNS: Integration {
         return Receipt(keep: isFIFO ? [LogEntry.ReceiverPair(key: Self.lastID, value: .text(id))] : nil)
     }
 
-    @inline(never)
     private static func url(_ text: String) throws(DeliveryFailure) -> GoURL {
         do throws(URLError) {
             var url = try GoURL(parsing: text)
@@ -90,7 +89,6 @@ package struct SNS: Integration {
     }
 
     /// The request without its subject, and whether it goes to a FIFO topic.
-    @inline(never)
     private func form(
         _ rendering: Rendering, id: String
     ) throws(DeliveryFailure) -> (AWSForm, isFIFO: Bool) {
@@ -166,7 +164,6 @@ package struct SNS: Integration {
     /// Returns the ID for a FIFO topic, which drops a message if it has seen the same ID within five minutes.
     /// All attempts for a notification have the same ID, on every node. The group's next notification gets a
     /// different one, because the previous ID is part of the hash.
-    @inline(never)
     private static func deduplicationID(_ notification: Notification) -> String {
         var parts = notification.alerts.map { alert in
             let start = alert.startsAt

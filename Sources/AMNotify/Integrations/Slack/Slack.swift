@@ -1,4 +1,3 @@
-internal import AMBytes
 internal import AMConfig
 internal import AMMessages
 package import AMModel
@@ -11,13 +10,13 @@ internal import AMText
 /// If the status is 2xx, the body says whether the message was accepted. The URL of an incoming webhook is a
 /// secret.
 /// Source: notify/slack/slack.go.
-package struct Slack: ButtonIntegration {
+package final class Slack: ButtonIntegration {
     let address: SecretAddress
     let client: HTTPClientOptions
     let updatesMessage: Bool
     let postsToThread: Bool
     let timeout: GoDuration
-    @Indirect private(set) var layout: SlackLayout
+    let layout: SlackLayout
     let ackSource: AckSource?
     private let rejectedBlocks = RejectedBlocks()
 
@@ -41,8 +40,9 @@ package struct Slack: ButtonIntegration {
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .slack)
         let message = layout.message(rendering)
+        let secrets = await SecretValues(reading: [address.path], over: context)
         let sender = SlackSender(
-            url: try await url(context),
+            url: try address.value(in: secrets, errorPrefix: ""),
             client: AttemptHTTPClient(notification, over: context, by: client).limited(
                 to: timeout, of: "slack"),
             rendering: rendering, rejectedBlocks: rejectedBlocks)
@@ -88,12 +88,5 @@ package struct Slack: ButtonIntegration {
     private func keeping(_ posted: SlackResponse.Message?) -> Receipt {
         guard updatesMessage, let posted else { return Receipt() }
         return Receipt(keep: SlackFirstMessage(posted, meantFor: nil).values)
-    }
-
-    private func url(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
-        switch address {
-        case .url(let url): return url
-        case .file(let path): return try await context.secret(of: path, errorPrefix: "")
-        }
     }
 }

@@ -29,7 +29,7 @@ enum SlackBlocks: Sendable {
         do throws(DeliveryFailure) {
             return try Self.blocks(in: try value(rendering.bytes))
         } catch {
-            rendering.note(error.text, in: Self.key)
+            rendering.note(error, in: Self.key)
             return []
         }
     }

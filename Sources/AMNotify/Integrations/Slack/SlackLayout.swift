@@ -78,7 +78,6 @@ struct SlackLayout: Sendable {
 
     /// Renders the message. It is sent even if a template fails, including `channel`, because a webhook has a
     /// default channel.
-    @inline(never)
     func message(_ rendering: Rendering) -> SlackMessage {
         let body = rendering.message(text, "text")
         var attachment = self.attachment(rendering, text: body)

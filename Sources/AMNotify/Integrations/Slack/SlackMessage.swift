@@ -55,7 +55,6 @@ struct SlackMessage {
     }
 
     /// Source: Slack, "chat.postMessage", "chat.update".
-    @inline(never)
     func body(at placement: Placement) -> [UInt8] {
         var body = JSONObject()
         body.textIfAny("channel", channel(of: placement))

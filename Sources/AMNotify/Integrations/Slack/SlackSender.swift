@@ -30,7 +30,6 @@ struct SlackSender {
 
     /// Slack has many errors for bad blocks, so any rejection leads here. If the ordinary message gets the
     /// same one, such as `message_not_found`, the blocks are not to blame.
-    @inline(never)
     private func fallBack(
         from message: SlackMessage, _ placement: SlackMessage.Placement, after rejection: DeliveryFailure
     ) async throws(DeliveryFailure) -> SlackResponse.Message? {
@@ -46,7 +45,7 @@ struct SlackSender {
 
     private func blameBlocks(for rejection: DeliveryFailure) {
         rejectedBlocks.insert(rendering.notification)
-        rendering.note(rejection.text, in: SlackBlocks.key)
+        rendering.note(rejection, in: SlackBlocks.key)
     }
 
     private func sendWithoutBlocks(
@@ -63,7 +62,6 @@ struct SlackSender {
         return try await client.post(message.body(at: placement), to: target)
     }
 
-    @inline(never)
     private func read(
         _ response: IncomingResponse, to message: SlackMessage, _ placement: SlackMessage.Placement
     ) throws(DeliveryFailure) -> SlackResponse.Message? {
@@ -71,9 +69,7 @@ struct SlackSender {
             try StatusRule.check(response)
             return try SlackResponse.message(response)
         } catch {
-            var failure = error
-            failure.text = "channel \(Quote.quote(message.channel(of: placement))): \(failure.text)"
-            throw failure
+            throw error.prefixed("channel \(Quote.quote(message.channel(of: placement))): ")
         }
     }
 }

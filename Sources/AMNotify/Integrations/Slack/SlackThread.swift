@@ -29,7 +29,6 @@ struct SlackThread {
     /// it.
     private static let maxUnsavedBytes = 2_000
 
-    @inline(never)
     func deliver() async throws(DeliveryFailure) -> Receipt {
         guard let first = SlackFirstMessage(notification) else { return try await begin(after: nil) }
         if notification.endsThread { return try await end(first) }
@@ -42,7 +41,6 @@ struct SlackThread {
     /// Sends the resolved notification. With `update_message`, it first updates all messages that still show
     /// the group as firing. If an update is rejected or the channel has changed, it posts a new message
     /// instead of a reply.
-    @inline(never)
     private func end(_ first: SlackFirstMessage) async throws(DeliveryFailure) -> Receipt {
         var isShown = try await update(first.id) && first.isMeant(for: message.channel)
         do throws(DeliveryFailure) {
@@ -72,7 +70,6 @@ struct SlackThread {
         }
     }
 
-    @inline(never)
     private func reply(to first: SlackFirstMessage) async throws(DeliveryFailure) -> Receipt {
         do throws(DeliveryFailure) {
             let placement = SlackMessage.Placement.replying(
@@ -100,7 +97,6 @@ struct SlackThread {
     /// Makes `posted` the group's first message. With `update_message`, later notifications will overwrite
     /// it, so a copy is posted in its thread. The previous first message is then replaced by a note that
     /// refers to the new one.
-    @inline(never)
     private func adopt(_ posted: SlackResponse.Message, after previous: SlackFirstMessage?) async -> Receipt {
         if notification.endsThread { return Receipt(keep: []) }
         var first = SlackFirstMessage(posted, meantFor: message.channel)

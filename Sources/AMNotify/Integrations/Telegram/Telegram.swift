@@ -8,7 +8,7 @@ internal import AMText
 /// The response's body, not its status, shows whether the message was accepted, and every failure to send is
 /// retried. Three errors are corrected within the attempt: a message with rejected markup is sent as plain
 /// text, a message to a migrated chat is sent to the new chat, and a rejected reply starts a new thread.
-package struct Telegram: ButtonIntegration {
+package final class Telegram: ButtonIntegration {
     private let apiURL: String
     private let client: HTTPClientOptions
     private let token: SecretAddress
@@ -147,7 +147,6 @@ package struct Telegram: ButtonIntegration {
 
     /// The message as plain text, shortened if necessary. The links of HTML are lost with their tags, so the
     /// one that acknowledges is written out.
-    @inline(never)
     private static func withoutMarkup(_ whole: TelegramText, _ rendering: Rendering) -> TelegramText {
         var plain: TelegramText = whole.plain
         if rendering.notification.isAckLinkLost(from: whole.text, in: plain.text) {
@@ -161,7 +160,6 @@ package struct Telegram: ButtonIntegration {
         return plain
     }
 
-    @inline(never)
     private func body(_ message: Draft, for notification: Notification) -> [UInt8] {
         var body = JSONObject()
         body.text("chat_id", String(message.chat))
@@ -183,7 +181,6 @@ package struct Telegram: ButtonIntegration {
         return body.body()
     }
 
-    @inline(never)
     private func chatID(_ context: IntegrationContext) async throws(DeliveryFailure) -> Int64 {
         switch chat {
         case .number(let number): return number

@@ -6,7 +6,7 @@ import AMText
 /// Sends each notification as an SMS or a call. An attempt ends when Twilio has accepted the request. Its
 /// `Receipt` has the request for polling the delivery status.
 /// Source: Twilio's API 2010-04-01, the resources Message and Call.
-struct Twilio: Integration {
+final class Twilio: SingleRequestIntegration {
     /// How long an SMS may wait in Twilio's queue, in seconds. Twilio's default is ten hours.
     private static let validity = 600
 
@@ -43,18 +43,26 @@ struct Twilio: Integration {
         (1...64).contains(text.utf8.count) && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
     }
 
-    func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    var secretFiles: [String?] { [token.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         var client = client
         client.authorization = .basic(
-            username: .inline(user), password: .inline(try await token.current(context)))
+            username: .inline(user), password: .inline(try token.value(in: secrets)))
         let form = URLQuery.encode(numbers + content(Rendering(notification, over: context)))
-        let response = try await AttemptHTTPClient(notification, over: context, by: client).response(
-            to: "POST", resources + ".json", Array(form.utf8), as: "application/x-www-form-urlencoded")
+        return ServiceRequest(
+            url: resources + ".json", body: Array(form.utf8),
+            contentType: "application/x-www-form-urlencoded",
+            client: client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
         let request = OutgoingRequest(
-            method: "GET", url: "\(resources)/\(try TwilioResponse(response).acceptedSID()).json",
-            headers: HTTPFields([.init("User-Agent", context.userAgent)]), options: client,
+            method: "GET", url: "\(resources)/\(try TwilioResponse(exchange.response).acceptedSID()).json",
+            headers: HTTPFields([.init("User-Agent", exchange.context.userAgent)]),
+            options: exchange.request.client,
             timeoutMilliseconds: Int(StatusInquiry.interval.nanoseconds / 1_000_000))
         var receipt = Receipt()
         receipt.statusRequest = StatusRequest(request: request) { TwilioResponse($0).status }
@@ -86,7 +94,6 @@ struct Twilio: Integration {
         return overview.shortText + " First: " + render(message, rendering)
     }
 
-    @inline(never)
     private func content(_ rendering: Rendering) -> [(String, String)] {
         let whole = text(rendering)
         let fitted: TwilioText

@@ -1,6 +1,6 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Posts each notification to VictorOps (Splunk On-Call). The hash of the group key is the `entity_id`, by
@@ -8,7 +8,7 @@ internal import AMText
 ///
 /// Responses follow `StatusRule`. The URL contains the key, and is never printed.
 /// Source: notify/victorops/victorops.go.
-package struct VictorOps: Integration {
+final class VictorOps: SingleRequestIntegration {
     private let base: GoURL
     private let key: SecretAddress
     private let client: HTTPClientOptions
@@ -33,25 +33,28 @@ package struct VictorOps: Integration {
         }
     }
 
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    var secretFiles: [String?] { [key.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         let rendering = Rendering(notification, over: context)
-        let key = try await key.current(context, errorPrefix: "failed to read API key from file: ")
+        let key = try key.value(in: secrets, errorPrefix: "failed to read API key from file: ")
         var url = base
         url.setPath(
             url.path + "\(key)/\(try rendering.required(routingKey, "routing_key"))")
-        let response = try await AttemptHTTPClient(notification, over: context, by: client)
-            .post(body(rendering), to: url.description)
-        try StatusRule.check(response)
-        if let json = try? JSONValue(parsing: response.body), json["result"]?.string == "failure" {
+        return ServiceRequest(url: url.description, body: body(rendering), client: client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try StatusRule.check(exchange.response)
+        if let json = try? JSONValue(parsing: exchange.response.body), json["result"]?.string == "failure" {
             let text = "error response from VictorOps: \(json["message"]?.string ?? "")"
             throw DeliveryFailure(text, mayRetry: false, reason: .clientError)
         }
         return Receipt()
     }
 
-    @inline(never)
     private func body(_ rendering: Rendering) -> [UInt8] {
         let notification = rendering.notification
         var type = rendering.optional(messageType, "message_type")

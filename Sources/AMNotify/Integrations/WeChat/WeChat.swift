@@ -76,7 +76,6 @@ package final class WeChat: Integration {
 
     /// Describes the recipients that an accepted message did not reach, or returns nil if it reached all of
     /// them.
-    @inline(never)
     private static func unreached(_ body: JSONValue) -> String? {
         let lists: [String] = unreachedLists.compactMap { key, meaning in
             guard let names = body[key]?.string, !names.isEmpty else { return nil }
@@ -86,7 +85,6 @@ package final class WeChat: Integration {
     }
 
     /// The token. A new one is fetched if there is no valid one.
-    @inline(never)
     private func currentToken(
         _ rendering: Rendering, _ sender: AttemptHTTPClient, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> String {
@@ -96,7 +94,8 @@ package final class WeChat: Integration {
             return token?.text
         }
         if let known { return known }
-        let secretText = try await secret.template(context, errorPrefix: "could not read api_secret_file: ")
+        let secrets = await SecretValues(reading: [secret.path], over: context)
+        let secretText = try secret.template(in: secrets, errorPrefix: "could not read api_secret_file: ")
         let secret = try Self.required(secretText, "api_secret", rendering)
         let corporation = try Self.required(corpID, "corp_id", rendering)
         var url = base
@@ -141,7 +140,6 @@ package final class WeChat: Integration {
     }
 
     /// The body of a response that reports a success.
-    @inline(never)
     private func accepted(_ response: IncomingResponse, _ used: String) throws(DeliveryFailure) -> JSONValue {
         try Self.checkComplete(response)
         let body: JSONValue
@@ -163,7 +161,6 @@ package final class WeChat: Integration {
         throw DeliveryFailure(body["errmsg"]?.string ?? "", mayRetry: isTokenBad || code == Self.busy)
     }
 
-    @inline(never)
     private func body(_ rendering: Rendering) throws(DeliveryFailure) -> [UInt8] {
         let content = rendering.message(message, "message", under: "") {
             $0.utf8.count <= Self.maxMessageLength

@@ -6,7 +6,7 @@ import AMText
 /// Posts each notification to a WeCom group chat, through the webhook of a bot. The `WeChat` integration
 /// sends to the same service, but through its API for applications.
 /// Source: WeCom, "Group robot configuration".
-struct WeCom: Integration {
+final class WeCom: SingleRequestIntegration {
     /// The maximum size of the content, in bytes.
     private static let maxBytes = (markdown: 4_096, text: 2_048)
     private static let verdict = VerdictRule(
@@ -24,20 +24,24 @@ struct WeCom: Integration {
         type = section.messageType
     }
 
-    func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
-        let url = try await address.current(context)
+    var secretFiles: [String?] { [address.path] }
+
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
+        let url = try address.value(in: secrets)
         // Escape in both modes, because `<@id>` is a mention in plain text too.
         let message = ChatMessage(chat, notification, over: context, markup: .inert)
         var body = JSONObject()
         body.text("msgtype", type)
         body.object(type, type == "text" ? Self.text(message) : Self.markdown(message))
-        try Self.verdict.check(try await message.send(body.body(), to: url))
-        return Receipt()
+        return ServiceRequest(url: url, body: body.body(), client: chat.client)
     }
 
-    @inline(never)
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try Self.verdict.receipt(for: exchange.response)
+    }
+
     private static func markdown(_ message: ChatMessage) -> JSONObject {
         let mentions = message.mentions { $0 != Mentions.everybody && !Mentions.isPhoneNumber($0) }
         let text = message.text(after: message.heading(bold: "**"), before: mentions.line { "<@\($0)>" }) {
@@ -46,7 +50,6 @@ struct WeCom: Integration {
         return JSONObject(sorting: [("content", text)])
     }
 
-    @inline(never)
     private static func text(_ message: ChatMessage) -> JSONObject {
         let mentions = message.mentions()
         let users = mentions.people.filter { !Mentions.isPhoneNumber($0) }

@@ -1,12 +1,12 @@
 internal import AMConfig
 internal import AMMessages
-package import AMModel
+internal import AMModel
 internal import AMText
 
 /// Posts each notification as a message to a Webex space.
 ///
 /// Responses follow `StatusRule`.
-package struct Webex: Integration {
+final class Webex: SingleRequestIntegration {
     private let url: String
     private let client: HTTPClientOptions
     private let message: MessageTemplate
@@ -22,11 +22,13 @@ package struct Webex: Integration {
         roomID = resources.text(section.roomID)
     }
 
+    var secretFiles: [String?] { [] }
+
     /// A long message is truncated at a character boundary. Alertmanager crashes on some long messages.
     /// Source: notify/webex/webex.go.
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         let rendering = Rendering(notification, over: context, markup: .markdown)
         var text = rendering.mainText(message, "message")
         if text.utf8.count > Self.maxMessageLength {
@@ -37,9 +39,11 @@ package struct Webex: Integration {
         var body = JSONObject()
         body.text("markdown", text)
         body.textIfAny("roomId", try rendering.required(roomID, "room_id"))
-        let response = try await AttemptHTTPClient(notification, over: context, by: client).post(
-            body.body(), to: url)
-        try StatusRule.check(response)
+        return ServiceRequest(url: url, body: body.body(), client: client)
+    }
+
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        try StatusRule.check(exchange.response)
         return Receipt()
     }
 }

@@ -1,88 +1,50 @@
-internal import AMBytes
-package import AMMessages
-package import AMModel
-package import AMTemplate
-package import AMText
+internal import AMConfig
+internal import AMMessages
+internal import AMModel
+internal import AMTemplate
+internal import AMText
 
 /// Sends each notification to a URL, by default as a POST with JSON.
 ///
 /// A 2xx is a success, unless `success_pattern` or `WebhookVerdict` says otherwise. 5xx and broken connections
 /// are retried, everything else fails at once. The URL is a secret, and is never printed.
-package struct Webhook: Integration {
-    /// The URL, which is a template.
-    package enum Address: Sendable {
-        case url(MessageTemplate)
-        /// The path of a file that is read at each attempt, and the named templates that its URL may call.
-        case file(String, TemplateSet)
-    }
-    private let address: Address
+final class Webhook: SingleRequestIntegration {
+    private let address: SecretText
     /// The URL, if it has neither to be read from a file nor to be rendered.
     private let plainURL: String?
     /// The maximum number of alerts in one message, or 0 for no limit.
     private let maxAlerts: Int
     /// The timeout of one attempt. If zero, only the flush's deadline applies.
     private let timeout: GoDuration
-    @Indirect private var client: HTTPClientOptions
+    private let client: HTTPClientOptions
     private let warned = WarnedOnce()
-    var method = "POST"
+    private let method: String
     /// The custom body, or nil for the default JSON message.
-    @Indirect var body: WebhookBody? = nil
+    private let body: WebhookBody?
     /// The pattern that the body of a 2xx response must match, or nil to accept any body.
-    var successPattern: Regexp?
+    private let successPattern: Regexp?
     /// Nil if requests are not signed.
-    @Indirect var signingKey: SecretKey? = nil
+    private let signingKey: SecretKey?
 
-    package init(address: Address, maxAlerts: Int, timeout: GoDuration, client: HTTPClientOptions) {
-        self.address = address
+    /// - Throws: An error if the client's settings are invalid.
+    init(_ section: WebhookSection, _ resources: IntegrationResources) throws(ConfigError) {
+        address = SecretText(section.url, file: section.urlFile, resources)
         plainURL = Self.plainURL(of: address)
-        self.maxAlerts = maxAlerts
-        self.timeout = timeout
-        self.client = client
+        maxAlerts = Int(clamping: section.maxAlerts)
+        timeout = section.timeout
+        client = try HTTPClientOptions(section.http ?? .standard, resources.files)
+        method = section.method.isEmpty ? "POST" : section.method
+        body = WebhookBody(section, resources)
+        successPattern = try section.compiledSuccessPattern()
+        signingKey = section.signingKey.isSet ? section.signingKey : nil
     }
 
-    /// What an attempt keeps while it waits for the response.
-    private struct Request {
-        let sender: AttemptHTTPClient
-        let url: String
-        let body: [UInt8]
-        let headers: [HTTPFields.Field]
-        let contentType: String?
-    }
+    var secretFiles: [String?] { [address.path, signingKey?.path] }
 
-    /// In a storm, thousands of attempts wait here, each with all locals of this function. So the large values
-    /// are in synchronous functions that are not inlined.
     /// Source: notify/webhook/webhook.go.
-    package func deliver(
-        _ notification: Notification, over context: IntegrationContext
-    ) async throws(DeliveryFailure) -> Receipt {
-        let secrets: Secrets = try await currentSecrets(context)
-        let request: Request = try makeRequest(notification, secrets, context)
-        let response: IncomingResponse = try await request.sender.response(
-            to: method, request.url, request.body, request.headers, as: request.contentType)
-        return try receipt(for: response, notification, context)
-    }
-
-    /// The settings that may be in files, which are read at each attempt.
-    private struct Secrets {
-        /// The content of `url_file`.
-        var url: String = ""
-        var signing: String?
-    }
-
-    @inline(never)
-    private func currentSecrets(_ context: IntegrationContext) async throws(DeliveryFailure) -> Secrets {
-        var secrets = Secrets()
-        if case .file(let path, _) = address {
-            secrets.url = try await SecretAddress.file(path).current(context, key: "url_file")
-        }
-        secrets.signing = try await signingKey?.current(context)
-        return secrets
-    }
-
-    @inline(never)
-    private func makeRequest(
-        _ notification: Notification, _ secrets: Secrets, _ context: IntegrationContext
-    ) throws(DeliveryFailure) -> Request {
+    func request(
+        for notification: Notification, _ secrets: SecretValues, _ context: IntegrationContext
+    ) throws(DeliveryFailure) -> ServiceRequest {
         let message = MessageJSON(notification, maxAlerts: maxAlerts, externalURL: context.externalURL)
         let url: String
         let bytes: [UInt8]
@@ -91,29 +53,24 @@ package struct Webhook: Integration {
             url = plain
             bytes = message.bytes()
         } else {
-            var shown = notification
-            shown.alerts = Array(message.alerts)
-            let rendering = Rendering(shown, over: context)
-            url = try destination(rendering, fileContent: secrets.url)
+            let rendering = Rendering(notification, over: context, maxAlerts: maxAlerts)
+            url = try self.url(rendering, secrets)
             bytes = body?.bytes(rendering, warned) ?? message.bytes()
         }
         var headers: [HTTPFields.Field] = []
-        if let signing = secrets.signing {
+        if let signing = try signingKey?.value(in: secrets) {
             guard let signature = WebhookSignature(secrets: signing) else {
                 throw DeliveryFailure(WebhookSignature.requirement, mayRetry: false)
             }
             headers = signature.headers(id: notification.uuid, body: bytes, over: context)
         }
-        let sender = AttemptHTTPClient(notification, over: context, by: client)
-        return Request(
-            sender: sender.limited(to: timeout, of: "webhook"), url: url, body: bytes, headers: headers,
-            contentType: body.map(\.contentType) ?? WebhookBody.json)
+        return ServiceRequest(
+            method: method, url: url, body: bytes, contentType: body.map(\.contentType) ?? WebhookBody.json,
+            headers: headers, client: client, timeout: (timeout, "webhook"))
     }
 
-    @inline(never)
-    private func receipt(
-        for response: IncomingResponse, _ notification: Notification, _ context: IntegrationContext
-    ) throws(DeliveryFailure) -> Receipt {
+    func receipt(for exchange: ServiceExchange) throws(DeliveryFailure) -> Receipt {
+        let (response, notification, context) = (exchange.response, exchange.notification, exchange.context)
         try StatusRule.check(response)
         if let successPattern {
             try WebhookVerdict.check(response, matches: successPattern)
@@ -139,21 +96,16 @@ package struct Webhook: Integration {
         return Receipt()
     }
 
-    private static func plainURL(of address: Address) -> String? {
-        guard case .url(let template) = address, template.compiled == nil else { return nil }
-        let url = template.source.trimmingWhiteSpace()
-        return url.isEmpty ? nil : url
+    private static func plainURL(of address: SecretText) -> String? {
+        guard case .text(let template) = address, template.compiled == nil else { return nil }
+        return template.source.isEmpty ? nil : template.source
     }
 
-    private func destination(_ rendering: Rendering, fileContent: String) throws(DeliveryFailure) -> String {
-        let template: MessageTemplate =
-            switch address {
-            case .url(let given): given
-            case .file(_, let set): MessageTemplate(fileContent, as: .text, in: set)
-            }
+    private func url(_ rendering: Rendering, _ secrets: SecretValues) throws(DeliveryFailure) -> String {
+        let template: MessageTemplate = try address.template(in: secrets, errorPrefix: "read url_file: ")
         var url: String
         do throws(DeliveryFailure) {
-            url = try rendering.text(template.asSecret())
+            url = try rendering.text(template)
         } catch {
             throw error.prefixed("failed to template webhook URL: ")
         }

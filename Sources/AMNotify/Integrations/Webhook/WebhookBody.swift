@@ -73,7 +73,7 @@ enum WebhookBody: Sendable {
                         rendering.notification.entryFields)
                 }
             } catch {
-                rendering.note(error.text, in: "body", isReplaced: true)
+                rendering.note(error, in: "body", isReplaced: true)
                 let facts = rendering.fallbackText(for: template, error: error.text)
                 guard type.lowercased().contains("json") else { return Array(facts.utf8) }
                 JSONValue.string(facts).append(to: &bytes)

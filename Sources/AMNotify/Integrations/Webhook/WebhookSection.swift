@@ -159,18 +159,3 @@ extension FieldType where Value == Secret {
         }
     }
 }
-
-extension Webhook {
-    /// - Throws: An error if the client's settings are invalid.
-    package init(_ section: WebhookSection, _ resources: IntegrationResources) throws(ConfigError) {
-        self.init(
-            address: section.urlFile.isEmpty
-                ? .url(resources.text(section.url.revealed)) : .file(section.urlFile, resources.templates),
-            maxAlerts: Int(clamping: section.maxAlerts), timeout: section.timeout,
-            client: try HTTPClientOptions(section.http ?? .standard, resources.files))
-        if !section.method.isEmpty { method = section.method }
-        body = WebhookBody(section, resources)
-        successPattern = try section.compiledSuccessPattern()
-        signingKey = section.signingKey.isSet ? section.signingKey : nil
-    }
-}

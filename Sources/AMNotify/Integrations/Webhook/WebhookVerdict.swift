@@ -67,11 +67,12 @@ enum WebhookVerdict {
 
     private static func isSuccess(_ code: Double) -> Bool { code == 0 || (200..<300).contains(code) }
 
-    /// Also looks at the body, because small proxies omit the content type.
+    /// The content type alone does not decide: small proxies omit it, and Django sends a plain `OK` as `text/html`.
     private static func isHTML(_ response: IncomingResponse) -> Bool {
         let type: String = response.headers["Content-Type"]?.lowercased() ?? ""
         let start: String = String(decoding: response.body.prefix(512), as: UTF8.self).trimmingWhiteSpace()
         return ["text/html", "application/xhtml+xml"].contains { type.hasPrefix($0) }
+            && response.body.contains(UInt8(ascii: "<"))
             || ["<!doctype html", "<html"].contains { start.lowercased().hasPrefix($0) }
     }
 }
