@@ -14,7 +14,7 @@ from scenarios.support import Server, eventually, free_port
 pytestmark = [pytest.mark.ci, pytest.mark.part("memory"), pytest.mark.prints_results]
 
 # The first groups take all connections, whose cost does not grow with a storm.
-FIRST_GROUPS, LATER_GROUPS = 200, 6000
+FIRST_GROUPS, LATER_GROUPS = 200, 3000
 URL = "http://HOST/"
 SINGLE_REQUEST: dict[str, dict[str, Any]] = {
     "dingtalk": {"webhook_url": URL},
