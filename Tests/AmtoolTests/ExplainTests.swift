@@ -83,6 +83,17 @@ import Testing
         #expect(await machine.run("alert", "explain", "Slow", "-o", "json").out.contains(members))
     }
 
+    /// The last message is newer than the alert's `endsAt`.
+    @Test(arguments: [true, false]) func `a receiver that has got an early resolution is named`(lists: Bool)
+        async
+    {
+        let group = Self.group.replacing(
+            #""at":"2026-01-01T11:00:00.000Z""#,
+            with: #""listsAlert":\#(lists),"at":"2099-01-02T00:00:00.000Z""#)
+        let run = await Self.machine(isAMServer: true, group: group).run("alert", "explain", "Slow")
+        #expect(run.out.contains("webhook[0]: no longer has this alert as firing;") == !lists)
+    }
+
     @Test func `the forecast is printed without the pages that are for other alerts`() async {
         let forecast = """
             "forecast":[{"receiver":"duty","member":"phone","integration":"webhook[0]",\

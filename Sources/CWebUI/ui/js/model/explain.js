@@ -72,6 +72,9 @@ export function explainGroup(alert, group, calendar, open = 0, routes = []) {
   if (alert.condition !== "firing" && open)
     return [`${who} is still notified of ${plural(open, "other alert")} of this group.`];
   if (alert.condition !== "firing") return [`${who} is not notified while the alert is ${alert.condition}.`];
+  const told = own.integrations.flatMap((integration) => integration.told ?? []);
+  if (alert.isUnconfirmed && told.length && told.every(({ listsAlert }) => listsAlert === false))
+    return [`${who} does not have this alert as firing, and is notified if it is sent again.`];
   if (alert.isUnconfirmed) return [`${who} gets no reminder while the alert is unconfirmed.`];
   return [{ ...own, name: who }, ...others].map(({ name, integrations, failed, missed, place, toldAt }) => {
     if (integrations.length === 0) return `${name} has no integrations, so nothing is sent.`;
