@@ -243,6 +243,27 @@ test("a notification that lists the alert counts, whatever the alert's start and
   }
 });
 
+test("an unconfirmed alert says whether the receiver still has it as firing", () => {
+  const alert = Object.assign(makeAlert({}), { isUnconfirmed: true });
+  const sentences = [true, false].flatMap((listsAlert) => {
+    const integrations = [{ name: "sns", index: 0, told: { at: isoTime(NOON), listsAlert } }];
+    const group = {
+      key: "",
+      route: 0,
+      receiver: "pager",
+      labels: {},
+      mutedBy: [],
+      waiting: "",
+      integrations,
+    };
+    return explainGroup(alert, group, new Calendar("UTC", false, () => NOON));
+  });
+  deepEqual(sentences, [
+    "pager gets no reminder while the alert is unconfirmed.",
+    "pager does not have this alert as firing, and is notified if it is sent again.",
+  ]);
+});
+
 test("each member and step answers only for its own integrations", () => {
   const [told, failed] = [{ told: { at: isoTime(NOON) } }, { failed: { at: isoTime(NOON), error: "503" } }];
   /** @type {[Partial<ApiIntegration>, string][]} */
