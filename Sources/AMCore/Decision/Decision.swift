@@ -82,8 +82,6 @@ enum Decision: Sendable {
         var hasNewAlert = false
         /// The indices of the alerts that it reports as resolved, although they are in their grace or fire again.
         var endedEarly: [Int] = []
-        /// Whether it has only a withheld resolution, and another message must follow.
-        var precedesNews = false
     }
 
     /// The state of a delivery before it waited for the nodes with a lower position, or for a retry.
@@ -119,7 +117,8 @@ enum Decision: Sendable {
         }
         if rules.awaitsGroupWait, message.hasNewAlert { return .postpone }
         // Scene: `a withheld resolution goes first just after a restart too`
-        if message.reason == .allAlertsResolved, !message.precedesNews, mayStillFire(knowledge, alerts, rules)
+        if message.reason == .allAlertsResolved, !message.entry.precedesPage,
+            mayStillFire(knowledge, alerts, rules)
         {
             return .postpone
         }

@@ -73,14 +73,11 @@ extension Flush {
             rules.isRouteMutedSoon = !tables.settings.intervals(muting: route.route, at: next).isEmpty
         }
         (rules.expiriesSeenAt, rules.awaitsGroupWait) = (tables.groups[group].expiriesSeenAt, awaitsGroupWait)
-        // If a service has failed for a whole flush, it may reject only resolutions. So try the page once.
-        // Scene: `a resolution that keeps failing holds a page back for one flush`
-        let hasFailed =
-            tables.groups[group].hasFailed && delivery.attempts == 0
-            && tables.groups[group].lastNotifications.contains {
-                $0.integration == delivery.id && $0.failure != nil
+        rules.sendsWithheldFirst =
+            !delivery.hasSentWithheld
+            && !tables.groups[group].withheldFailures.contains {
+                $0.integration == delivery.id && $0.isGivenUp
             }
-        rules.sendsWithheldFirst = !delivery.followsWithheld && !hasFailed
         guard plan.marks != nil else { return rules }
         rules.sharesLogEntry = route.sharedReceivers.contains(ByteKey(delivery.receiver.name))
         rules.schedule =

@@ -46,7 +46,7 @@ extension LogEntry {
         }
     }
 
-    /// Whether the notification has closed the incident just so that the next one opens another.
+    /// Whether the notification had only a withheld resolution, and the page of a new alert follows.
     var precedesPage: Bool {
         get { self[bound: Self.precedesPageKey] != nil }
         set { self[bound: Self.precedesPageKey] = newValue ? "true" : nil }

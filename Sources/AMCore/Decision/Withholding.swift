@@ -43,8 +43,7 @@ struct Withholding {
             guard var first = report(withReturned: withheld.closesIncident, isAlone: true) else {
                 return waiting.message
             }
-            first.precedesNews = true
-            first.entry.precedesPage = first.entry.firing.isEmpty
+            first.entry.precedesPage = true
             return first
         }
         return report(withReturned: false, isAlone: false)

@@ -5,7 +5,10 @@ internal import AMText
 extension Alertmanager {
     /// Handles the deadline of a flush.
     mutating func deadlinePassed(_ number: UInt64) {
-        guard var flush = tables.flushes.removeValue(forKey: number) else { return }
+        // The timer is stale if the deadline has moved.
+        guard tables.flushes[number].map({ $0.isOver || $0.deadline <= now.steady }) == true,
+            var flush = tables.flushes.removeValue(forKey: number)
+        else { return }
         if missedDeadlineInStandstill(flush), !flush.isDelivering {
             // The process was suspended past the deadline, and the alerts may have changed, so start again.
             amendLog(after: .flushEnded(flush))
@@ -61,6 +64,7 @@ extension Alertmanager {
             return
         }
         tables.groups[flush.group].markMissed(of: flush, i)
+        if wasInFlight { countWithheldFailure(flush, i, mayRetry: true) }
         // Report the last failure before the deadline, not the deadline itself.
         let last = flush.deliveries[i].lastFailure
         let why = last.isEmpty ? DeliveryOutcome.deadlineExceeded : last

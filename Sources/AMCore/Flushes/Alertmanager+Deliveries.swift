@@ -61,6 +61,7 @@ extension Alertmanager {
                 flush.success(of: i, seconds: outcome.seconds, tables, from: options.logLevel)
             )
             tables.groups[flush.group].setLastSuccess(of: flush, i, at: now.wall)
+            tables.groups[flush.group].forgetWithheldFailure(of: flush.deliveries[i].id)
             record(&flush, i, keep: keep)
             sendToOnCall(.delivered(flush.deliveries[i].id, group: flush.group))
             if let line { log(line) }
@@ -77,14 +78,15 @@ extension Alertmanager {
             }
             tables.groups[flush.group].markMissed(of: flush, i)
             markFailing(flush, i, text)
-            if mayRetry, !inFlight.hasPassedDeadline {
+            let givesUpWithheld = countWithheldFailure(flush, i, mayRetry: mayRetry)
+            if mayRetry, !inFlight.hasPassedDeadline, !givesUpWithheld {
                 scheduleRetry(&flush, i, text, reason, atLeast: Backoff.asked(in: outcome, options.limits))
             } else {
                 fail(&flush, i, flush.deliveries[i].finalFailure(text, mayRetry: mayRetry), reason)
             }
             if inFlight.origin != nil {
                 continueAfterLateFailure(&flush, i, of: inFlight, outcome)
-            } else if flush.deliveries[i].precedesNews, !mayRetry {
+            } else if givesUpWithheld {
                 sendNewsAfterWithheld(&flush, i)
             }
         }

@@ -94,13 +94,23 @@ struct Flush: Sendable {
     /// group, including the alerts and silences that have arrived from peers meanwhile. It also takes its
     /// position and deadline now, because a starting node did not know its peers.
     mutating func resume(_ tables: Tables, at now: Now, positionWait: GoDuration) {
-        let timeout = deadline - timeoutStart
+        let timeout = timeout
         (awaitsCluster, startedAt, self.positionWait) = (false, now, positionWait)
         awaitsGroupWait = awaitsGroupWait && now.steady < tables.groups[group].firstWaitEnd
         timeoutStart = now.steady + positionWait
         deadline = timeoutStart + timeout
         snapshot = [FlushAlert](AlertOrder.sorted(tables.groups[group].alerts, tables), tables, at: now.wall)
         remaining = Array(snapshot.indices)
+    }
+
+    /// The time that its attempts have.
+    var timeout: GoDuration { deadline - timeoutStart }
+
+    /// Lets the timeout count from a later moment, and returns whether that has moved the deadline.
+    mutating func restartTimeout(at moment: SteadyTime) -> Bool {
+        guard moment > timeoutStart else { return false }
+        (deadline, timeoutStart) = (moment + timeout, moment)
+        return true
     }
 
     /// The alerts as a delivery reports them. They are parallel to `snapshot`, unless its attempt is outdated.

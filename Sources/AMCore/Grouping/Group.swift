@@ -61,6 +61,8 @@ package struct Group: Sendable {
     /// timestamp of the log entry at that time, or zero if there was none. A newer log entry makes the
     /// element obsolete.
     var partlyNotified: [LogKey: Timestamp] = [:]
+    /// At most one for each integration.
+    var withheldFailures: [WithheldFailure] = []
     /// The last results of its integrations. Without duplicates.
     package var lastNotifications: [LastNotification] = []
 

@@ -76,14 +76,13 @@ struct Delivery: Sendable {
     var currentSnapshot: [Flush.FlushAlert]?
     /// The alerts that an attempt was paging for when a reload cancelled it.
     var interruptedPages: [Flush.FlushAlert] = []
-    /// Whether it sends the news that a withheld resolution has preceded, whether that has arrived or not.
-    var followsWithheld = false
-    /// Whether its message follows one that has closed the incident for it, and whether it has waited for that.
-    private(set) var followsClosing = false
-    var hasPausedAfterClosing = false
-    /// See `Decision.Message`.
+    /// Whether its message has the news that a withheld resolution went before, whether it has sent that resolution
+    /// itself, and whether it has waited after it.
+    private(set) var followsWithheld = false
+    var hasSentWithheld = false
+    var hasPausedAfterWithheld = false
+    /// See `Decision.Message.endedEarly`.
     private(set) var endedEarly: [Int] = []
-    private(set) var precedesNews = false
     /// Whether it began when an outdated attempt ended, and so not at the group's timer. After a success it is
     /// the delivery of a partial flush (`catchUp`). After a final failure it starts over within its flush
     /// (`continueAfterLateFailure`). Both may run out of time before their first attempt without failing.
@@ -122,6 +121,8 @@ struct Delivery: Sendable {
     var isConfigured: Bool { receiver.integration(id) != nil }
     var inFlight: AttemptInFlight? { if case .delivering(let attempt) = state { attempt } else { nil } }
     var isDelivering: Bool { if case .delivering = state { true } else { false } }
+    /// Whether its message has only a withheld resolution, and another must follow.
+    var precedesNews: Bool { nextEntry.precedesPage }
     var awaitsRetry: Bool { state == .waiting && attempts > 0 }
     /// Whether the attempt under way has the alerts of a flush that this one replaced.
     var isOutdated: Bool { inFlight?.origin != nil }
@@ -137,8 +138,8 @@ struct Delivery: Sendable {
     mutating func prepare(_ message: Decision.Message, after previous: LogEntry?) {
         (reason, selected, hasPagingAlert) = (message.reason, message.positions, message.hasPagingAlert)
         if endedEarly != message.endedEarly { sent = nil }
-        (endedEarly, precedesNews) = (message.endedEarly, message.precedesNews)
-        followsClosing = message.hasPagingAlert && previous?.precedesPage == true
+        endedEarly = message.endedEarly
+        followsWithheld = message.hasNewAlert && previous?.precedesPage == true
         nextEntry = message.entry
         comparedWith = previous?.timestamp ?? .zero
         let isFirst =

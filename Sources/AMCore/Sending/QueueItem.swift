@@ -62,7 +62,8 @@ struct QueueItem: Sendable {
     func precedence(replacing old: QueueItem?, _ policy: QueuePolicy, _ limits: Limits) -> GoDuration {
         let isKnown = old.map { $0.delivery.reason.announcesFiring && Set($0.firing).isSuperset(of: firing) }
         let isNews =
-            (policy.prefersNewest || !followsFailure) && delivery.reason.announcesFiring && isKnown != true
+            (policy.prefersNewest || !followsFailure)
+            && (delivery.reason.announcesFiring || delivery.precedesNews) && isKnown != true
         let isStep = delivery.reason.escalation != nil
         // One level of the integration's `priority` outweighs an escalation step and new alerts together.
         let levels = 3 * delivery.integration.priority + (isStep ? 1 : 0) + (isNews ? 1 : 0)

@@ -252,33 +252,48 @@ struct WithheldResolutionTests {
         #expect(scene.attempts(until: 500) == ["0 +A", "391 -A", "397 +B"])
     }
 
+    /// A flush has ten seconds, and the service takes six for each message.
+    @Test func `a page after a slow resolution has the time of a whole flush`() throws {
+        var scene = Self.paged(.onCall(route: { ($0.groupWait, $0.groupInterval) = (.zero, .seconds(10)) }))
+        scene.respond = { _ in nil }
+        scene.fire("B", at: 391)
+        for second in [398.0, 406] {
+            scene.advance(to: second)
+            let sent = try #require(scene.notifications.last).notification
+            scene.turn([.delivered(DeliveryOutcome(id: sent.id, result: .delivered(keep: nil), seconds: 6))])
+        }
+        #expect(scene.attempts(until: 500) == ["0 +A", "392 -A", "400 +B"] && scene.cancelled.isEmpty)
+    }
+
     @Test func `a rejected resolution does not hold the page back`() {
         var scene = Self.paged()
         scene.respond = {
             $0.names == "-A" ? .failed(text: "400", retry: false, reason: .other) : .delivered(keep: nil)
         }
         scene.fire("B", at: 400)
-        #expect(scene.attempts(until: 3_000) == ["10 +A", "401 -A", "410 -A", "410 -A+B"])
+        #expect(scene.attempts(until: 3_000) == ["10 +A", "401 -A", "410 -A+B"])
     }
 
-    @Test(arguments: [true, false]) func `a resolution that keeps failing holds a page back for one flush`(
-        hangs: Bool
-    ) {
-        var scene = Self.paged()
+    @Test(arguments: [true, false], [0, 5] as [Int64])
+    func `a resolution that keeps failing holds a page back for one flush`(hangs: Bool, pause: Int64) {
+        var scene = Self.paged(.onCall(integration: { $0.pause = .seconds(pause) }))
         let failure: DeliveryOutcome.Result? = hangs ? nil : .failed(text: "500", retry: true, reason: .other)
         scene.respond = { $0.names == "-A" ? failure : .delivered(keep: nil) }
         scene.fire("B", at: 400)
-        #expect(scene.attempts(until: 3_000).filter { $0.contains("B") } == ["510 -A+B"])
+        scene.advance(to: 3_000)
+        let pages = scene.notifications.filter { $0.notification.names.contains("B") }
+        #expect(
+            pages.map(\.notification.names) == ["-A+B"] && pages.allSatisfy { (500...515).contains($0.at) })
     }
 
-    @Test func `a short outage of the service costs no page`() {
+    @Test(arguments: [430.0, 509, 650]) func `an outage of the service costs no page`(end: Double) {
         var scene = Self.paged()
         scene.respond = { _ in .failed(text: "503", retry: true, reason: .other) }
         scene.fire("B", at: 400)
-        scene.advance(to: 430)
+        scene.advance(to: end)
         scene.respond = { _ in .delivered(keep: nil) }
-        scene.advance(to: 600)
-        #expect(scene.notifications.filter { $0.at > 430 }.map(\.notification.names) == ["-A", "+B"])
+        scene.advance(to: 900)
+        #expect(scene.notifications.filter { $0.at > end }.map(\.notification.names) == ["-A", "+B"])
     }
 
     @Test func `an alert pages when it returns after its resolution had no response`() {
