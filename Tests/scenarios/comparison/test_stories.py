@@ -1,9 +1,9 @@
 """Plays random stories against AMServer and Alertmanager, and compares what their receivers get.
 
 A story fails if Alertmanager rightly sent something that AMServer did not, or if AMServer sent something
-false, later than its timers allow, or without a like message of Alertmanager. A seed always gives the same
-steps, at slightly different times. --seed and --count replace the default seeds, and --verbose also prints
-the stories that pass.
+false, later than its timers allow, or without a like message of Alertmanager. It also fails if a page
+that opened an incident at PagerDuty is lost or late. A seed always gives the same steps, at slightly
+different times. --seed and --count replace the default seeds, and --verbose also prints those that pass.
 """
 
 import shutil
@@ -15,7 +15,7 @@ import pytest
 
 from differences import Results
 from scenarios.comparison.stories.player import BatchPlayer
-from scenarios.comparison.stories.report import describe_finding, print_shares, transcript
+from scenarios.comparison.stories.report import describe_finding, print_pages, print_shares, transcript
 from scenarios.comparison.stories.script import BATCH_SIZE, draw_batch, draw_story
 
 pytestmark = [pytest.mark.part("stories"), pytest.mark.exclusive, pytest.mark.prints_results]
@@ -76,6 +76,7 @@ def test_stories_differ_only_as_intended(seeds, amserver, alertmanager, pytestco
     ours = sum(one.is_delivered for player in played for one in player.judge.ours)
     theirs = sum(one.is_delivered for player in played for one in player.judge.theirs)
     print(f"seeds {seeds[0]} to {seeds[-1]}: {ours} notifications, and {theirs} of Alertmanager")
+    print_pages([player.verdict for player in played])
     print_shares([player.verdict for player in played], results.table)
     results.close()
     assert not results.different, f"these seeds failed: {', '.join(results.different)}"

@@ -1,7 +1,7 @@
 """What a receiver must know by a certain time, by the facts of a story and its timers alone."""
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from scenarios.comparison.stories.facts import Span, State
@@ -37,7 +37,9 @@ class Duties:
         self.judge, self.facts, self.clock = judge, judge.facts, clock
         self.failures = [one for one in attempts if not one.is_delivered]
 
-    def within(self, seconds: float, moment: float, alert: str) -> Iterator[Duty]:
+    def within(
+        self, seconds: float, moment: float, alert: str, webhooks: Mapping[str, bool] = WEBHOOKS
+    ) -> Iterator[Duty]:
         """The duties for an alert, if its group must be flushed within some seconds of a moment."""
         span = Span(moment, self.clock.after(moment, seconds + LAG))
         if span.end == math.inf or any(outage.overlaps(span) for outage in self.facts.outages):
@@ -46,7 +48,7 @@ class Duties:
         if states not in ({State.FIRING}, {State.RESOLVED}) or self.facts.muting(alert, span) != {False}:
             return
         fires = State.FIRING in states
-        for webhook, sends_resolved in WEBHOOKS.items():
+        for webhook, sends_resolved in webhooks.items():
             channel, *others = {Channel.of(alert, one, webhook) for one in self.facts.possible_settings(span)}
             if (fires or sends_resolved) and not others and not self.has_failed(channel, span):
                 yield Duty(channel, alert, fires, span, self.judge.last_end(alert, channel, moment))

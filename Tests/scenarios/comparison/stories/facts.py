@@ -15,8 +15,6 @@ from scenarios.comparison.stories.script import RESEND_INTERVAL, RESOLVE_GRACE, 
 UNWRITTEN = 3.0
 # For so long after a start, a server waits for the senders to contradict a resolution that it has stored.
 RESEND_WINDOW = 135.0
-# A repeat of Prometheus earns the resolve grace if its alert began longer ago than this.
-MARKING_AGE = 5.0
 
 
 @dataclass(frozen=True)
@@ -123,7 +121,7 @@ class Facts:
         if lost and lost[0].request.begin < resolved and all(one.expires for one in lost):
             resolved = max(one.expires.begin for one in lost if one.expires)
         yield State.RESOLVED, Span(resolved)
-        if post.is_from_prometheus and post.starts + MARKING_AGE < post.request.end:
+        if post.is_from_prometheus:
             remembered += RESOLVE_GRACE
         for gap in sorted(self.outages + self.standstills, key=lambda one: one.begin):
             if post.request.begin < gap.end and gap.begin < remembered + UNWRITTEN:
@@ -132,6 +130,32 @@ class Facts:
             # A kill may have cost this post, and the one before it.
             is_unwritten = any(0 < time - post.request.begin < UNWRITTEN for time in self.kills)
             yield State.UNCONFIRMED, Span(post.expires.begin - is_unwritten * 2 * RESEND_INTERVAL, remembered)
+
+    def awaits_sender_after_gap(self, alert: str, span: Span) -> bool:
+        """Whether an alert may have been unconfirmed even without the resolve grace."""
+        posts = [replace(one, is_from_prometheus=False) for one in self.posts[alert]]
+        return State.UNCONFIRMED in replace(self, posts={alert: posts}).states(alert, span)
+
+    def has_expired(self, alert: str, span: Span) -> bool:
+        """Whether an alert was over throughout a span, and only its resolve grace may have kept it."""
+        states = self.states(alert, span)
+        return states == {State.RESOLVED, State.UNCONFIRMED} and not self.awaits_sender_after_gap(alert, span)
+
+    def expiries(self, alert: str) -> Iterator[tuple[Span, Post | None]]:
+        """When an alert may have begun a resolve grace, each with the next post."""
+        posts = self.received(alert)
+        for post, following in zip(posts, [*posts[1:], None], strict=False):
+            renewed = following.request.end if following else math.inf
+            if post.is_from_prometheus and post.expires and post.expires.begin < renewed:
+                yield post.expires, following
+
+    def returns(self, alert: str) -> list[Span]:
+        """The posts with which an alert may have fired again in its resolve grace."""
+        return [
+            post.request
+            for _, post in self.expiries(alert)
+            if post and post.expires and State.UNCONFIRMED in self.states(alert, post.request)
+        ]
 
     def last_written(self, alert: str, moment: float) -> set[str | None]:
         """The descriptions that an alert may have if nobody has posted it since a kill."""

@@ -16,6 +16,8 @@ from scenarios.comparison.stories.servers import Channel, Notification, Program
 LAG = 2.0
 # For how long a flush repeats its attempts, with the alerts that it began with. The next flush waits.
 RETRIES = 10.0
+# From the response to a resolution that the grace has withheld to the page that follows it.
+PAUSE = 2.0
 # How far the clocks of two processes on one machine may disagree.
 PRECISION = 0.05
 
@@ -33,6 +35,7 @@ class Judge:
         self.facts = facts
         self.clock, self.their_clock = ours.clock, theirs.clock
         self.ours, self.theirs = ours.notifications[seed], theirs.notifications[seed]
+        self.our_events, self.their_events = ours.events[seed], theirs.events[seed]
         # The spans in which the story held still, and each group of AMServer was flushed.
         self.steady_spans: list[Span] = []
 
@@ -121,7 +124,7 @@ class Judge:
         for one in self.ours:
             if one.is_delivered:
                 before = earlier.setdefault(one.channel, [])
-                for kind, alerts in (*self.false_alerts(one), *self.false_causes(one, before)):
+                for kind, alerts in (*self.false_alerts(one, before), *self.false_causes(one, before)):
                     yield one.time, Finding(kind, one.channel, alerts)
                 before.append(one)
 
@@ -131,13 +134,56 @@ class Judge:
         age = LAG + (RETRIES if self.was_retrying(arrival, notification.channel) else 0)
         return Span(max(notification.started, self.clock.before(notification.time, age)), notification.time)
 
-    def false_alerts(self, notification: Notification) -> Iterator[tuple[str, str]]:
+    def withheld_since(self, alert: str, new: Notification, before: list[Notification]) -> float | None:
+        """When an alert has expired, if a notification may have the resolution that its grace withheld."""
+        word = last_mention(before, alert)
+        if alert not in new.resolved or word and alert in word.resolved and not self.may_be_unrecorded(word):
+            return None
+        expiries = [one for one in self.facts.expiries(alert) if one[0].begin < new.time]
+        if not expiries:
+            return None
+        expiry, following = expiries[-1]
+        is_cancelled = following and (
+            (word and word.time > self.clock.after(following.request.end, LAG))
+            or self.was_flushed_unmuted(alert, Span(following.request.end, self.flush_of(new).begin))
+        )
+        return None if is_cancelled else expiry.begin
+
+    def was_flushed_unmuted(self, alert: str, span: Span) -> bool:
+        interval = self.facts.settings[0][1].group_interval
+        moments = (one for one in self.facts.moments([alert]) if span.begin <= one)
+        return any(
+            span.contains(part) and self.facts.muting(alert, part) == {False} and not self.was_retrying(part)
+            for part in (Span(one, self.clock.after(one, interval)) for one in moments)
+        )
+
+    def may_follow_withheld(self, new: Notification, before: list[Notification]) -> bool:
+        """Whether the last notification may have been a withheld resolution that went before this one."""
+        return (
+            bool(before and before[-1].resolved and new.firing.keys() - before[-1].firing.keys())
+            and any(self.withheld_since(one, before[-1], before[:-1]) for one in before[-1].resolved)
+            and self.clock.elapsed(Span(before[-1].time, new.time)) <= PAUSE + LAG
+        )
+
+    def was_muted_throughout(self, alert: str, new: Notification, before: list[Notification]) -> bool:
+        """A mute does not swallow a resolution that Alertmanager has sent before it."""
+        flush = self.flush_of(new)
+        begin = min(flush.begin, self.withheld_since(alert, new, before) or math.inf)
+        return self.facts.muting(alert, Span(begin, flush.end)) == {True}
+
+    def false_alerts(
+        self, notification: Notification, before: list[Notification]
+    ) -> Iterator[tuple[str, str]]:
         flush = self.flush_of(notification)
+        is_news = before and notification.firing.keys() - before[-1].firing.keys()
         for alert, description in (notification.firing | notification.resolved).items():
             is_resolved = alert in notification.resolved
+            # An alert that is back is reported with the others, if their report closes the incident.
+            expired = not notification.firing and self.withheld_since(alert, notification, before)
+            reported = Span(min(flush.begin, expired or math.inf), flush.end)
             descriptions = {
                 text
-                for state, text in self.facts.possibilities(alert, flush)
+                for state, text in self.facts.possibilities(alert, reported)
                 if (state is State.RESOLVED) == is_resolved and text
             }
             if not descriptions:
@@ -145,8 +191,10 @@ class Judge:
             elif description not in descriptions:
                 was_lost = description in self.facts.last_written(alert, flush.begin)
                 yield "outdated description" + (" after a kill" if was_lost else ""), alert
-            if self.facts.muting(alert, flush) == {True}:
+            if self.was_muted_throughout(alert, notification, before):
                 yield "sent, but it is muted", alert
+            if is_news and not is_resolved and self.facts.has_expired(alert, flush):
+                yield "firing beside a new alert, but it has expired", alert
 
     def false_causes(self, new: Notification, before: list[Notification]) -> Iterator[tuple[str, str]]:
         """Finds a notification that had no reason to be sent."""
@@ -155,7 +203,9 @@ class Judge:
         flush, alerts = self.flush_of(new), " ".join(new.firing | new.resolved)
         if not new.resolved and all(State.FIRING not in self.facts.states(one, flush) for one in new.firing):
             is_known = before and all(self.is_known(one, before[-1], new) for one in new.firing)
-            yield f"{'repeated' if is_known else 'first'} page for an alert that is unconfirmed", alerts
+            has_expired = all(self.facts.has_expired(one, flush) for one in new.firing)
+            state = "has expired" if has_expired else "is unconfirmed"
+            yield f"{'repeated' if is_known else 'first'} page for an alert that {state}", alerts
         elif before and self.is_duplicate(new, before):
             ends = new.resolved.keys() - before[-1].resolved.keys()
             has_cause = any(self.was_muted(alert, new, before) for alert in ends)
@@ -221,7 +271,7 @@ class Judge:
     def last_end(self, alert: str, channel: Channel, before: float) -> float:
         """When a flush has last surely told the log that an alert is over. Without `send_resolved`, the log
         learns that only when the whole group is resolved."""
-        ended = [alert] if WEBHOOKS[channel.webhook] else self.members(channel)
+        ended = [alert] if WEBHOOKS.get(channel.webhook, True) else self.members(channel)
         return self.last_seen_resolved(ended, before)
 
     def last_seen_resolved(self, alerts: list[str], before: float) -> float:

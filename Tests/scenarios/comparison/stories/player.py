@@ -36,6 +36,8 @@ POLL_INTERVAL = 0.2
 LONGEST_BATCH = 400
 LONGEST_STANDSTILL = 180
 HOUR = 3600
+# The link that gives an alert the resolve grace.
+GENERATOR_URL = "http://127.0.0.1:9090/graph?g0.expr=up+%3D%3D+0&g0.tab=1"
 
 
 def wait(seconds: float) -> Waiting:
@@ -60,6 +62,10 @@ class SentAlert:
     def lifetime(self) -> float:
         return HOUR if self.sender is Sender.ONCE else LIFETIME
 
+    @property
+    def is_from_prometheus(self) -> bool:
+        return self.sender in (Sender.PROMETHEUS, Sender.REBOOTED)
+
     def is_pending(self, moment: float) -> bool:
         return not self.resolved and moment < self.pending_until
 
@@ -77,6 +83,8 @@ class SentAlert:
         }
         if self.sender is not Sender.WITHOUT_TIMES:
             body |= {"startsAt": stamp(self.starts), "endsAt": stamp(moment + self.lifetime)}
+        if self.is_from_prometheus:
+            body["generatorURL"] = GENERATOR_URL
         if self.resolved:
             body["endsAt"] = stamp(self.resolved)
         return body
@@ -294,7 +302,7 @@ class StoryPlayer:
 
     def record_post(self, alert: SentAlert, request: Span) -> None:
         is_lost = not self.batch.is_up or alert.is_pending(request.begin)
-        is_prometheus = alert.sender in (Sender.PROMETHEUS, Sender.REBOOTED)
+        is_prometheus = alert.is_from_prometheus
         post = Post(request, alert.starts, alert.expiry(request), alert.description, is_lost, is_prometheus)
         self.facts.posts[alert.name].append(post)
         if alert.resolved:

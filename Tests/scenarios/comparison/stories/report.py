@@ -1,5 +1,7 @@
 """Describes stories that were played, and how much of them was judged."""
 
+from collections import Counter
+
 from differences import IntendedDifferences
 from scenarios.comparison.stories.judge import Finding
 from scenarios.comparison.stories.player import StoryPlayer
@@ -33,7 +35,7 @@ def transcript(player: StoryPlayer) -> str:
     for program in batch.programs:
         lines += [
             (one.time, f"    {program.name:12} {describe_notification(one)}")
-            for one in program.notifications[story.seed]
+            for one in program.notifications[story.seed] + program.events[story.seed]
         ]
     return "\n".join(
         [
@@ -44,6 +46,13 @@ def transcript(player: StoryPlayer) -> str:
             *(f"{time - batch.begin:7.2f}  {text}" for time, text in sorted(lines)),
         ]
     )
+
+
+def print_pages(verdicts: list[Verdict]) -> None:
+    outcomes = Counter(outcome for one in verdicts for _, outcome in one.incidents.pages())
+    print(f"Alertmanager opened {outcomes.total()} incidents at PagerDuty")
+    for outcome, count in outcomes.most_common():
+        print(f"    {outcome}: {count}")
 
 
 def print_shares(verdicts: list[Verdict], intended: IntendedDifferences) -> None:

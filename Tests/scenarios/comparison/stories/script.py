@@ -24,11 +24,15 @@ LABELS = {
     "a": {"alertname": "Slow", "instance": "a", "severity": "warning"},
     "b": {"alertname": "Slow", "instance": "b", "severity": "warning"},
     "c": {"alertname": "Full", "instance": "c", "severity": "warning"},
+    "d": {"alertname": "Slow", "instance": "d", "severity": "warning"},
     SOURCE: {"alertname": "Down", "instance": SOURCE, "severity": "critical"},
     **{name: {"alertname": "Slow", "instance": name, "severity": "warning"} for name in NEWCOMERS},
 }
 # The webhooks of each receiver, with their `send_resolved`.
 WEBHOOKS = {"pager": True, "mail": False}
+# Each receiver also has this integration, which never fails.
+PAGERDUTY = "pagerduty"
+GROUPINGS = [(), ("alertname",), ("alertname", "instance")]
 
 
 class Sender(Enum):
@@ -149,13 +153,15 @@ def draw_batch(number: int) -> Batch:
 
 def draw_story(seed: int) -> Story:
     dice = random.Random(f"story {seed}")
+    if seed % 5 == 3:
+        return draw_deploys(dice, seed)
     alerts = ["a", *dice.sample(["b", "c"], dice.randint(0, 2)), *dice.choice([[], [SOURCE], [SOURCE]])]
     senders = {alert: dice.choices(list(Sender), [4, 2, 1, 1])[0] for alert in alerts}
     if "b" in senders and dice.random() < 0.3:
         rounds = draw_flapping(dice, [alert for alert in senders if alert != SOURCE])
     else:
         rounds = draw_rounds(dice, senders, has_failures=dice.random() < 0.4)
-    story = Story(seed, draw_settings(dice, seed), senders, dice.choice([5, 15, 60, 60]), rounds)
+    story = Story(seed, draw_settings(dice, seed, GROUPINGS), senders, dice.choice([5, 15, 60, 60]), rounds)
     return with_long_interval(story, dice) if seed % 3 == 1 else story
 
 
@@ -174,9 +180,43 @@ def with_long_interval(story: Story, dice: random.Random) -> Story:
     )
 
 
-def draw_settings(dice: random.Random, seed: int) -> list[Settings]:
+def draw_deploys(dice: random.Random, seed: int) -> Story:
+    """Alerts lose their sender, and others fail in their grace. A round would wait for the end of that."""
+    settings = draw_settings(dice, seed, GROUPINGS[:2])
+    if seed % 3 == 1:
+        timers = {"group_wait": 1, "group_interval": LONG_INTERVAL // 2, "repeat_interval": 3600}
+        settings = [replace(one, **timers) for one in settings]
+    # A state that lasts this long is seen by both programs.
+    lasting = settings[0].group_interval + 6
+    alerts, steps = ["a", "b", "d"], list[Step]()
+    firing, silenced = dice.sample(alerts, dice.randint(1, 2)), list[str]()
+    first = [Step(0, alert, Action.FIRE) for alert in firing]
+    for _ in range(2):
+        # The others end at the deploy or a flush after the expiry, or are silenced.
+        expired, *others = firing
+        steps.append(Step(lasting if steps else 0, expired, Action.ABANDON))
+        delay = LIFETIME + lasting
+        for alert in others:
+            action = dice.choice([Action.ABANDON, Action.RESOLVE, Action.RESOLVE, Action.SILENCE])
+            is_late = action is not Action.ABANDON and dice.random() < 0.5
+            steps.append(Step(delay if is_late else 0, alert, action))
+            delay = lasting if is_late else delay
+            if action is Action.SILENCE:
+                silenced.append(alert)
+        if dice.random() < 0.2:
+            steps.append(Step(delay, expired, Action.SILENCE_BRIEFLY))
+            delay = 0
+        quiet = [alert for alert in alerts if alert not in silenced]
+        firing = dice.sample(quiet, min(len(quiet), dice.randint(1, 2)))
+        if firing == [expired] and dice.random() < 0.7:
+            firing = [next((alert for alert in quiet if alert != expired), expired)]
+        steps += [Step(0 if position else delay, one, Action.FIRE) for position, one in enumerate(firing)]
+    return Story(seed, settings, dict.fromkeys(alerts, Sender.PROMETHEUS), 15, [first, steps])
+
+
+def draw_settings(dice: random.Random, seed: int, groupings: list[tuple[str, ...]]) -> list[Settings]:
     """No setting changes twice, so a group that a reload has removed never returns."""
-    group_by, other_group_by = dice.sample([(), ("alertname",), ("alertname", "instance")], 2)
+    group_by, other_group_by = dice.sample(groupings, 2)
     first = Settings(
         seed,
         group_by,

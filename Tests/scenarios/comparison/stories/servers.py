@@ -1,6 +1,7 @@
 """One program with a receiver of its own, and what that receiver got."""
 
 import bisect
+import hashlib
 import json
 import math
 import os
@@ -10,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from scenarios.comparison.stories.facts import Span
-from scenarios.comparison.stories.script import LIFETIME, WEBHOOKS, Action, Batch, Settings
+from scenarios.comparison.stories.script import LABELS, LIFETIME, PAGERDUTY, WEBHOOKS, Action, Batch, Settings
 from scenarios.support import Receiver, Request, Response, Server, free_port, stamp
 from server_process import TestError
 
@@ -20,6 +21,8 @@ STANDSTILL = 1.5
 # The status of a webhook after each action. With None it hangs for HANG seconds, and closes the connection.
 ANSWERS = {Action.FAIL: 500, Action.REFUSE: 400, Action.HANG: None, Action.RECOVER: 200}
 HANG = 4
+# The states of the alerts, in the details of an event for PagerDuty.
+DETAILS = {"alerts": "{{ range .Alerts }}{{ .Status }}={{ .Labels.instance }} {{ end }}"}
 EPOCH = time.time() - time.monotonic()
 
 
@@ -120,6 +123,10 @@ class Program:
         self.receiver = Webhooks(answers)
         self.clock = Clock()
         self.notifications: dict[int, list[Notification]] = defaultdict(list)
+        # What PagerDuty got. It is a trigger if it has a firing alert.
+        self.events: dict[int, list[Notification]] = defaultdict(list)
+        # The group key of each `dedup_key`.
+        self.group_keys: dict[str, str] = {}
         self.starts: list[float] = []
         self.flags = ["--cluster.listen-address="]
         if batch.has_gossip:
@@ -139,7 +146,13 @@ class Program:
                 {"url": f"{url}/{story.seed}/{name}", "send_resolved": send_resolved}
                 for name, send_resolved in WEBHOOKS.items()
             ]
-            receivers.append({"name": story.receiver, "webhook_configs": webhooks})
+            pager = {"url": f"{url}/{story.seed}/{PAGERDUTY}", "routing_key": story.receiver}
+            pager |= {"client_url": "{{ .ExternalURL }}", "details": DETAILS}
+            receivers.append(
+                {"name": story.receiver, "webhook_configs": webhooks, "pagerduty_configs": [pager]}
+            )
+            for key in map(story.group_key, LABELS):
+                self.group_keys[hashlib.sha256(key.encode()).hexdigest()] = key
         self.server.write(
             "alertmanager.yml",
             json.dumps(
@@ -181,6 +194,9 @@ class Program:
         """Reads the requests that the receiver got since the last call."""
         while self.receiver.received:
             request, answer = self.receiver.received.popleft()
+            if request.path.endswith(PAGERDUTY):
+                self.collect_event(request)
+                continue
             body = request.json
             process = int(body["externalURL"].rpartition(":")[2])
             if body["receiver"] == "clock":
@@ -207,6 +223,27 @@ class Program:
                     resolved=resolved,
                 )
             )
+
+    def collect_event(self, request: Request) -> None:
+        body = request.json
+        alerts = [one.split("=") for one in body["payload"]["custom_details"]["alerts"].split()]
+        firing, resolved = (
+            {one: "" for its, one in alerts if its == state} for state in ("firing", "resolved")
+        )
+        if body["event_action"] != ("trigger" if firing else "resolve"):
+            raise TestError(f"the action of {self.name}'s event contradicts its alerts: {body}")
+        self.events[int(request.path.split("/")[-2])].append(
+            Notification(
+                time=EPOCH + request.received_at,
+                started=self.starts[int(body["client_url"].rpartition(":")[2]) - 1],
+                channel=Channel(body["routing_key"], PAGERDUTY, self.group_keys[body["dedup_key"]]),
+                group={},
+                answer=200,
+                is_repeat=False,
+                firing=firing,
+                resolved=resolved,
+            )
+        )
 
     def close(self) -> None:
         self.server.stop()

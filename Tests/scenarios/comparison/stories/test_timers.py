@@ -33,7 +33,7 @@ def is_due_within_group_wait(occasion, posts, *, settings=SETTINGS, silence_ends
     silences = [Silence("a", Span(0, 0), silence_ends)] if silence_ends else []
     clock = Clock()
     clock.ticks = [TICK * number for number in range(200)]
-    program = SimpleNamespace(clock=clock, notifications={0: []})
+    program = SimpleNamespace(clock=clock, notifications={0: []}, events={0: []})
     timers = TimerJudge(Judge(0, Facts(posts, reloads, [], [], [], silences), program, program))
     return f"not sent within group_wait {occasion}" in {kind for kind, _ in timers.deadlines_of("a")}
 

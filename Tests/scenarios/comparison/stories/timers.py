@@ -38,7 +38,9 @@ class TimerJudge:
     def early(self, channel: Channel, sent: list[Notification]) -> Iterator[tuple[float, Finding]]:
         if sent and sent[0].time < self.first_start(channel) + self.timers.group_wait - PRECISION:
             yield sent[0].time, Finding("sent before group_wait", channel, " ".join(sent[0].firing))
-        for last, new in itertools.pairwise(sent):
+        for position, (last, new) in enumerate(itertools.pairwise(sent), 1):
+            if self.judge.may_follow_withheld(new, sent[:position]):
+                continue
             span = Span(self.judge.flush_of(last).begin, new.time)
             if span.end - span.begin < self.timers.group_interval - LAG and self.has_kept_timer(last, span):
                 yield new.time, Finding("sent before group_interval", channel, " ".join(new.firing))
@@ -61,8 +63,20 @@ class TimerJudge:
     def late(self, channel: Channel, notifications: list[Notification]) -> Iterator[tuple[float, Finding]]:
         for kind, duty in self.deadlines[channel]:
             sent = [one for one in notifications if one.time <= duty.span.end]
-            if not duty.is_met(sent) and not self.is_excused(duty, sent):
+            following = notifications[len(sent) : len(sent) + 1]
+            if duty.is_met(sent) or following and self.is_met_after_pause(duty, following[0], sent):
+                continue
+            if not self.is_excused(duty, sent):
                 yield duty.span.end, Finding(kind, channel, duty.alert)
+
+    def is_met_after_pause(self, duty: Duty, page: Notification, sent: list[Notification]) -> bool:
+        """A page keeps its distance from a withheld resolution that has closed the incident for it."""
+        return (
+            duty.fires
+            and duty.alert in page.firing
+            and self.judge.may_follow_withheld(page, sent)
+            and not sent[-1].firing
+        )
 
     def deadlines_of(self, alert: str) -> Iterator[tuple[str, Duty]]:
         for occasion, request in self.beginnings(alert):

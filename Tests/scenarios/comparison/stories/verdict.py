@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from scenarios.comparison.stories.incidents import IncidentJudge
 from scenarios.comparison.stories.judge import Finding, Judge, delivered
 from scenarios.comparison.stories.pairs import PairJudge
 from scenarios.comparison.stories.servers import TICK, Notification
@@ -14,11 +15,13 @@ class Verdict:
 
     def __init__(self, judge: Judge) -> None:
         self.judge, self.timers, self.pairs = judge, TimerJudge(judge), PairJudge(judge)
+        self.incidents = IncidentJudge(judge)
         self.delivered = [one for one in judge.ours if one.is_delivered]
 
     def findings(self) -> list[tuple[float, Finding]]:
         first: dict[Finding, float] = {}
-        for found in (self.judge.falsehoods(), self.timers.findings(), self.pairs.findings()):
+        judges = self.timers, self.pairs, self.incidents
+        for found in (self.judge.falsehoods(), *(one.findings() for one in judges)):
             for time, finding in found:
                 first.setdefault(finding, time)
         return [(time, finding) for finding, time in first.items()]
