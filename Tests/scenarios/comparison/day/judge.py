@@ -29,11 +29,13 @@ from scenarios.comparison.day.truth import Truth
 # is resolved by both programs. AMServer resolves that of LONG_RULE when its wait for the sender is over.
 # No grace helps a single node that has lost its volume: it closes a group without knowing all its alerts.
 # A program that has resolved the alert falsely before has none in that row.
+# The grace withholds the resolution after a lone restart only until the group has other news.
 LONE_RESTART = "false resolved: lone restart"
 LONG_FOR = "false resolved: long for"
 LOST_VOLUME = "false resolved: lost volume"
+WITH_NEWS = "false resolved: other news"
 OTHER_CAUSE = "false resolved: other"
-CAUSES = (OTHER_CAUSE, LONE_RESTART, LONG_FOR, LOST_VOLUME)  # The strictest first.
+CAUSES = (OTHER_CAUSE, LONE_RESTART, WITH_NEWS, LONG_FOR, LOST_VOLUME)  # The strictest first.
 FALSE_RESOLVED = "(false resolved)"  # Their sum.
 DROPS = "drops what lasts"  # The opposite error of "lists what was over".
 
@@ -125,6 +127,9 @@ class Judge:
             if any(last_listed < wiped < at for wiped in self.wiped_at):
                 return LOST_VOLUME
         expiry = self.truth.posts.expiry(alert, at - LAG, at)
+        if not expiry and not message.firing and self.has_other_news(message):
+            # An alert that is back since the last flush is resolved with the others, to close the incident.
+            expiry = self.truth.posts.expiry(alert, at - PATIENCE, at)
         if not expiry or not expiry.restart:
             return OTHER_CAUSE
         is_lone = expiry.restart.name == "prometheus"
@@ -132,7 +137,31 @@ class Judge:
             wait = self.diary.resolve_grace if is_lone else RESTART_WAIT
             if at > expiry.restart.at + OPERATIONS[expiry.restart.name] + wait:
                 return LONG_FOR
-        return LONE_RESTART if is_lone else OTHER_CAUSE
+        if not is_lone:
+            return OTHER_CAUSE
+        return WITH_NEWS if self.has_other_news(message) else LONE_RESTART
+
+    def has_other_news(self, message: Message) -> bool:
+        """Whether a message ends a grace: it has the end of an alert that is in none, or it or the message
+        right after it has a new alert."""
+        at, grace = message.at, self.diary.resolve_grace
+        group = (message.destination, message.group)
+
+        def is_in_grace(alert: Alert) -> bool:
+            expiry = self.truth.posts.expiry(alert, at - PATIENCE, at)
+            if not expiry or at >= expiry.begin + grace:
+                return False
+            return self.truth.posts.was_last_firing(alert, at)
+
+        following = [
+            one
+            for one in self.diary.messages
+            if (one.destination, one.group) == group and at <= one.at <= at + LAG
+        ]
+        return grace > 0 and (
+            any(set(one.firing) - self.open[group] for one in following)
+            or any(self.is_news(message, one, False) and not is_in_grace(one) for one in message.resolved)
+        )
 
     def dropped(self, message: Message) -> list[Alert]:
         """The lasting, unmuted incidents that are open at the destination, and that the message omits or

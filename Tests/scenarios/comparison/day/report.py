@@ -5,7 +5,15 @@ from __future__ import annotations
 import math
 import statistics
 
-from scenarios.comparison.day.judge import LONE_RESTART, LONG_FOR, LOST_VOLUME, OTHER_CAUSE, Score, score_days
+from scenarios.comparison.day.judge import (
+    LONE_RESTART,
+    LONG_FOR,
+    LOST_VOLUME,
+    OTHER_CAUSE,
+    WITH_NEWS,
+    Score,
+    score_days,
+)
 from scenarios.comparison.day.posts import Posts
 from scenarios.comparison.day.record import Day
 from scenarios.comparison.day.script import PATIENCE
@@ -31,6 +39,8 @@ PRICES: dict[str, dict[str, float]] = {
 def is_worse(table: dict[str, dict[str, float]], name: str, figure: str) -> bool:
     """Chance is the distance between the originals, and at least a tenth of a time or the root of a count."""
     ours, original, control = (table[column][figure] for column in (name, "original", "control"))
+    if figure == WITH_NEWS:
+        return ours > min(table[column].get(LONE_RESTART, 0) for column in ("original", "control"))
     if figure in GAINS:
         return ours > min(original, control)
     is_time = figure.endswith(" s")
@@ -41,8 +51,8 @@ def is_worse(table: dict[str, dict[str, float]], name: str, figure: str) -> bool
 
 
 def worse_figures(table: dict[str, dict[str, float]], name: str) -> list[str]:
-    """By default, only a lost volume or a long `for` excuses a false "resolved", nothing an overdue page, and
-    chance no untold incident."""
+    """By default, only a lost volume, a long `for` or other news excuses a false "resolved", nothing an
+    overdue page, and chance no untold incident."""
     ours, original, control = table[name], table["original"], table["control"]
     limits: dict[str, float] = {}
     if name == "ours":

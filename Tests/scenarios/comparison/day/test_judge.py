@@ -12,6 +12,7 @@ from scenarios.comparison.day.judge import (
     LONG_FOR,
     LOST_VOLUME,
     OTHER_CAUSE,
+    WITH_NEWS,
     score_days,
 )
 from scenarios.comparison.day.record import Day, Diary, Message, Post
@@ -113,6 +114,34 @@ class TestFalseResolved:
     def test_only_the_long_rule_may_outlast_a_wait(self, monkeypatch, restart, grace, at, cause):
         monkeypatch.setattr(judge, "LONG_RULE", (ALERT.alertname, ALERT.severity))
         assert figures(firing_posts(20, 600), [page(50), resolution(at)], restart, grace=grace)[cause] == 1
+
+    @pytest.mark.parametrize(
+        ("restart", "grace", "page_at", "cause"),
+        [
+            ("prometheus", 1200, 920, WITH_NEWS),
+            ("prometheus", 1200, 1200, LONE_RESTART),
+            ("prometheus", 0, 920, LONE_RESTART),
+            ("joint", 1200, 920, OTHER_CAUSE),
+        ],
+    )
+    def test_only_a_page_right_after_it_ends_the_grace_of_a_lone_restart(
+        self, restart, grace, page_at, cause
+    ):
+        new = page(page_at)._replace(firing=[ALERT._replace(pod="other")])
+        assert (
+            figures(firing_posts(20, 600), [page(50), resolution(900), new], restart, grace=grace)[cause] == 1
+        )
+
+    @pytest.mark.parametrize(("ends_at", "cause"), [(850, WITH_NEWS), (None, LONE_RESTART)])
+    def test_a_posted_end_is_other_news_and_another_expiry_is_none(self, ends_at, cause):
+        other = ALERT._replace(pod="other")
+        posts = firing_posts(20, 600) + [one._replace(alert=other) for one in firing_posts(20, 600)]
+        posts += [Post(ends_at, other, ends_at)] if ends_at else []
+        messages = [
+            page(50)._replace(firing=[ALERT, other]),
+            resolution(900)._replace(resolved=[ALERT, other]),
+        ]
+        assert figures(posts, messages, "prometheus", grace=1200)[cause] == 1
 
     @pytest.mark.parametrize(
         ("messages", "cause"),
@@ -240,6 +269,12 @@ class TestVerdict:
     def test_without_the_grace_a_lone_restart_may_cost_as_much_as_in_alertmanager(self):
         assert self.worse("no-grace", LONE_RESTART, 23) == []
         assert self.worse("no-grace", LONE_RESTART, 30) == [LONE_RESTART]
+
+    @pytest.mark.parametrize(("count", "worse"), [(20, []), (21, [WITH_NEWS])])
+    def test_other_news_may_cost_no_more_than_a_lone_restart_in_alertmanager(self, count, worse):
+        theirs = {"(pages owed)": 1036, "never told": 0, LONE_RESTART: 20, WITH_NEWS: 0}
+        ours = theirs | {LONE_RESTART: 0, WITH_NEWS: count}
+        assert worse_figures({"ours": ours, "original": theirs, "control": theirs}, "ours") == worse
 
     def test_other_false_resolved_must_not_exceed_either_alertmanager(self):
         assert self.worse("no-grace", OTHER_CAUSE, 21) == [OTHER_CAUSE]
