@@ -318,8 +318,8 @@ def names(run):
 def balancer(run):
     """A load balancer sends each alert to a random AMServer node: it is notified once, and not resolved before its end."""
     interval = 1.0
-    # The resolve grace would hide a node that misses the repeats, and delay the end by 20 minutes.
-    with Cluster(run.programs, run.mix, flags=["--alerts.resolve-grace=0s"]) as cluster:
+    # The alerts have no generatorURL, because the resolve grace would hide a node that misses the repeats.
+    with Cluster(run.programs, run.mix) as cluster:
         cluster.start()
         sink = cluster.sink
         wanted = [("Shared%d" % (n % 5), "i%02d" % n) for n in range(20)]
