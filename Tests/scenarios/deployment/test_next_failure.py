@@ -21,7 +21,8 @@ pytestmark = [pytest.mark.part("grace"), pytest.mark.usefixtures("prometheus")]
 
 # The number of alerts in each group.
 GROUPS = [40, 3, *[1] * 8]
-FAST = Timers("1s", ("--rules.alert.resend-delay=1s",), 1, 2, 90, peer_timeout=3)
+# An alert lasts for four resend delays, which must be well above the five seconds that clocks may differ.
+FAST = Timers("1s", ("--rules.alert.resend-delay=3s",), 1, 2, 90, peer_timeout=5)
 REAL = Timers("1m", (), 30, 300, 540)
 
 

@@ -24,7 +24,8 @@ SITES = [
 ]
 
 
-FAST = Timers("1s", ("--rules.alert.resend-delay=1s",), 1, 1, 90, pending="12s")
+# An alert lasts for four resend delays. A post with five seconds or less may count as its end.
+FAST = Timers("1s", ("--rules.alert.resend-delay=2s",), 1, 1, 90, pending="16s")
 DEFAULT = Timers("1m", (), 1, 10, 540, pending="5m")
 
 
