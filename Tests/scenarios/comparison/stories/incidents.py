@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from scenarios.comparison.stories.duties import Duties, Duty
 from scenarios.comparison.stories.facts import Span, State
 from scenarios.comparison.stories.judge import LAG, PAUSE, Finding, Judge, delivered
-from scenarios.comparison.stories.script import PAGERDUTY
+from scenarios.comparison.stories.script import LIFETIME, PAGERDUTY
 from scenarios.comparison.stories.servers import Channel, Notification
 
 PAGED = "AMServer paged too"
@@ -65,11 +65,21 @@ class IncidentJudge:
         kind = "late page at the pager" if paged < math.inf else "lost page at the pager"
         members, before = self.judge.members(page.channel), [one for one in ours if one.time < pause.end]
         if closing and (
-            any(self.facts.awaits_sender_after_gap(one, pause) for one in members)
+            any(self.awaits_sender(one, pause, duties[0]) for one in members)
             or self.judge.awaits_senders(page.channel, before, pause)
         ):
             return f"{kind} while the server waits for senders after a gap"
         return kind
+
+    def awaits_sender(self, alert: str, pause: Span, duty: Duty) -> bool:
+        """Whether a gap has kept an alert. One of Prometheus expires a lifetime after it."""
+        if not self.facts.awaits_sender_after_gap(alert, pause):
+            return False
+        wait = LIFETIME + self.timers.group_interval + LAG
+        return not self.facts.received(alert)[0].is_from_prometheus or any(
+            gap.begin < duty.span.begin < gap.end + wait
+            for gap in self.facts.outages + self.facts.standstills
+        )
 
     def pause(self, closing: Notification) -> Span | None:
         """A span with a flush of AMServer, throughout which Alertmanager would have closed the incident."""

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from scenarios.comparison.stories.facts import Facts, Span, State
-from scenarios.comparison.stories.script import LABELS, WEBHOOKS
+from scenarios.comparison.stories.script import LABELS, LIFETIME, WEBHOOKS
 from scenarios.comparison.stories.servers import Channel, Notification, Program
 
 # From the beginning of a flush to the arrival of its first attempt, or from an answer to the disk.
@@ -171,6 +171,31 @@ class Judge:
         begin = min(flush.begin, self.withheld_since(alert, new, before) or math.inf)
         return self.facts.muting(alert, Span(begin, flush.end)) == {True}
 
+    def has_other_news(self, new: Notification, before: list[Notification]) -> bool:
+        """Whether a notification has the end of an alert that is over, or has or precedes a new alert."""
+        known, flush = before[-1].firing if before else {}, self.flush_of(new)
+        reach = Span(new.time, self.clock.after(new.time, PAUSE + LAG + RETRIES * self.was_retrying(flush)))
+        following = [one for one in self.ours if one.channel == new.channel and one.time >= new.time]
+        return any(one.firing.keys() - known.keys() for one in following if one.time <= reach.end) or any(
+            State.RESOLVED in self.facts.states(one, flush) for one in new.resolved
+        )
+
+    def true_descriptions(self, alert: str, new: Notification, before: list[Notification]) -> set[str]:
+        """Those that an alert may have had, in the state that a notification gives it."""
+        span, states = self.flush_of(new), {State.FIRING, State.UNCONFIRMED}
+        if alert in new.resolved:
+            states = {State.RESOLVED}
+            expired = self.withheld_since(alert, new, before)
+            # After a start, the sender first gets the time to repeat the alert.
+            is_over = expired and (
+                new.time > new.started + LIFETIME
+                or State.RESOLVED in self.facts.states(alert, Span(expired, new.started))
+            )
+            if is_over and self.has_other_news(new, before):
+                # An alert that is back is reported with the others, if their report closes the incident.
+                states = {State.RESOLVED, State.UNCONFIRMED} if new.firing else set(State)
+        return {text for state, text in self.facts.possibilities(alert, span) if state in states and text}
+
     def false_alerts(
         self, notification: Notification, before: list[Notification]
     ) -> Iterator[tuple[str, str]]:
@@ -178,14 +203,7 @@ class Judge:
         is_news = before and notification.firing.keys() - before[-1].firing.keys()
         for alert, description in (notification.firing | notification.resolved).items():
             is_resolved = alert in notification.resolved
-            # An alert that is back is reported with the others, if their report closes the incident.
-            expired = not notification.firing and self.withheld_since(alert, notification, before)
-            reported = Span(min(flush.begin, expired or math.inf), flush.end)
-            descriptions = {
-                text
-                for state, text in self.facts.possibilities(alert, reported)
-                if (state is State.RESOLVED) == is_resolved and text
-            }
+            descriptions = self.true_descriptions(alert, notification, before)
             if not descriptions:
                 yield "resolved, but it fires" if is_resolved else "firing, but it is resolved", alert
             elif description not in descriptions:
@@ -222,9 +240,10 @@ class Judge:
         # Without `send_resolved`, the log may have closed the group unseen while the alert was muted.
         if not WEBHOOKS[last.channel.webhook] and True in self.facts.muting(alert, between):
             return False
-        return alert in last.firing and not any(
-            post.expires is None and post.request.overlaps(between) for post in self.facts.posts[alert]
-        )
+        return alert in last.firing and not self.was_posted_as_resolved(alert, between)
+
+    def was_posted_as_resolved(self, alert: str, span: Span) -> bool:
+        return any(post.expires is None and post.request.overlaps(span) for post in self.facts.posts[alert])
 
     def is_duplicate(self, new: Notification, before: list[Notification]) -> bool:
         repeat_interval = self.facts.settings[0][1].repeat_interval
@@ -242,6 +261,13 @@ class Judge:
         if State.RESOLVED in self.facts.states(alert, self.since_listed(alert, last, new, State.FIRING)):
             return True
         between = Span(self.flush_of(last).begin, new.time)
+        # The end of another alert has cleared the log unseen, while this one was expired.
+        if (
+            not WEBHOOKS[new.channel.webhook]
+            and any(between.overlaps(one) for one in self.facts.returns(alert))
+            and any(self.was_posted_as_resolved(one, between) for one in self.members(new.channel))
+        ):
+            return True
         if True not in self.facts.muting(alert, between):
             return False
         # Without `send_resolved`, the log may have closed the group unseen while the alert was muted. With
