@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from scenarios.comparison.stories.facts import Facts, Span, State
 from scenarios.comparison.stories.script import LABELS, LIFETIME, WEBHOOKS
-from scenarios.comparison.stories.servers import Channel, Notification, Program
+from scenarios.comparison.stories.servers import TICK, Channel, Notification, Program
 
 # From the beginning of a flush to the arrival of its first attempt, or from an answer to the disk.
 LAG = 2.0
@@ -245,10 +245,19 @@ class Judge:
     def was_posted_as_resolved(self, alert: str, span: Span) -> bool:
         return any(post.expires is None and post.request.overlaps(span) for post in self.facts.posts[alert])
 
+    def logged_at(self, notification: Notification) -> float:
+        """The earliest time from which a repeat counts. That is the start of the attempt if its flush was
+        replaced or stood still, and otherwise the response."""
+        flush, wait = self.flush_of(notification), self.facts.settings[0][1].group_wait
+        causes = self.facts.outages + self.facts.standstills + [reload for reload, _ in self.facts.settings]
+        if any(one.overlaps(Span(flush.begin - wait, flush.end)) for one in causes):
+            return max(flush.begin, self.clock.before(notification.time, TICK))
+        return notification.time
+
     def is_duplicate(self, new: Notification, before: list[Notification]) -> bool:
         repeat_interval = self.facts.settings[0][1].repeat_interval
         return not (
-            (new.firing and new.time - before[-1].time > repeat_interval - PRECISION)
+            (new.firing and new.time - self.logged_at(before[-1]) > repeat_interval - PRECISION)
             or any(self.may_be_new_page(alert, new, before[-1]) for alert in new.firing)
             or any(self.may_be_new_end(alert, new, before) for alert in new.resolved)
             # It closes the group, whose other alerts are muted.
