@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from scenarios.comparison.stories.duties import Duties, Duty
 from scenarios.comparison.stories.facts import Span, State
-from scenarios.comparison.stories.judge import LAG, PAUSE, Finding, Judge, delivered
+from scenarios.comparison.stories.judge import LAG, PAUSE, Finding, Judge, delivered, last_mention
 from scenarios.comparison.stories.script import LIFETIME, PAGERDUTY
 from scenarios.comparison.stories.servers import Channel, Notification
 
@@ -69,7 +69,23 @@ class IncidentJudge:
             or self.judge.awaits_senders(page.channel, before, pause)
         ):
             return f"{kind} while the server waits for senders after a gap"
+        if closing and self.is_reopening(closing, page, pause, before):
+            return f"{kind} after Alertmanager repeated an end during a mute"
         return kind
+
+    def is_reopening(
+        self, closing: Notification, page: Notification, pause: Span, before: list[Notification]
+    ) -> bool:
+        """Whether an end that was already reported has closed the incident of muted alerts that last."""
+        span = Span(pause.begin, page.time)
+        return (
+            bool(before)
+            and all(one in before[-1].firing for one in page.firing)
+            and all(self.facts.states(one, span) == {State.FIRING} for one in page.firing)
+            and all(
+                not (word := last_mention(before, one)) or one in word.resolved for one in closing.resolved
+            )
+        )
 
     def awaits_sender(self, alert: str, pause: Span, duty: Duty) -> bool:
         """Whether a gap has kept an alert. One of Prometheus expires a lifetime after it."""
