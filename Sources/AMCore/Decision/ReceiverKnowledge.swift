@@ -40,6 +40,7 @@ struct ReceiverKnowledge: Sendable {
         for hash in entry.resolved { states[hash] = .resolved }
         for hash in entry.stillOpen { states[hash] = .stillOpen }
         for hash in entry.firing { states[hash] = .firing }
+        // any order, each alert has its own state
         for hash in withheld.dropped { drop(hash) }
     }
 

@@ -109,7 +109,7 @@ struct PagerPlayer {
             + [Receiver(name: "backup", integrations: [pager]), Receiver(name: "wide", integrations: [chat])]
         var settings = Settings(route: root, receivers: receivers)
         settings.timeIntervals = [NamedTimeInterval(name: "day", elements: [hours])]
-        let sides = ["critical", "warning"].map { [try! Matcher(name: "severity", op: .equal, value: $0)] }
+        let sides = ["critical", "warning"].map { Matcher.list("severity", .equal, $0) }
         settings.inhibitRules = [
             InhibitRule(source: sides[0], target: sides[1], equal: ["alertname", "instance"])
         ]
