@@ -33,8 +33,11 @@ extension Alertmanager {
 
     /// Corrects the merged times of an unconfirmed alert that is posted again. The merge treats the stored
     /// alert as resolved, but it has only expired, so the update continues or resolves the same incident.
-    func confirm(_ slot: AlertSlot, by posted: AlertTimes, _ merged: inout AlertTimes) {
+    mutating func confirm(_ slot: AlertSlot, by posted: AlertTimes, _ merged: inout AlertTimes) {
         let old = tables.alerts[slot].times
+        for group in tables.alerts[slot].groups where tables.groups[group].expiriesSeenAt != .zero {
+            tables.groups[group].returns[slot] = posted.startsAt
+        }
         // Use the posted `endsAt`, because the update may say that the alert resolved during the gap. If both
         // `endsAt` have passed, the merge keeps the later one. That may be the stored one, which only says
         // when the alert expired.

@@ -23,12 +23,16 @@ struct AlertFacts: Sendable {
     var beganAt = Timestamp.zero
     /// See `Tables.expiry`.
     var expiredAt: Timestamp?
+    /// See `Group.returns`.
+    var returnedAt: Timestamp?
 
     // The rest is set only for groups with on-call or an acknowledgement.
 
     /// Whether it resolved while it was acknowledged. Then only the integrations that have reported it as
     /// firing, and not yet as resolved, report the resolution.
     var endsQuietly = false
+    /// See `AlertMarks.isKept`.
+    var isKept = false
     /// When its last acknowledgement ended, or zero if it had none. With `notify_when_unmuted`, the end of a
     /// mute counts too. Receivers that were last notified before this time are paged again.
     var muteEndedAt = Timestamp.zero

@@ -10,6 +10,7 @@ extension Alertmanager {
             resolvedAlerts.updateMutes(after: flush, tables)
             for entry in flush.withholdExpiries(tables) { write(entry, isShared: false) }
             if !flush.isPartial, !flush.awaitsCluster {
+                tables.groups[flush.group].returns = [:]
                 tables.groups[flush.group].expiriesSeenAt =
                     flush.hasExpiredAlert ? flush.startedAt.wall : .zero
             }

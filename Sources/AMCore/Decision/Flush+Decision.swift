@@ -32,23 +32,23 @@ extension Flush {
             beforeWait = .init(
                 alerts: facts(
                     of: snapshotWithInterruptedPages(of: i) ?? snapshot, for: delivery.receiver,
-                    tables.gapTracker),
+                    tables),
                 reported: delivery.resolvedBeforeWait)
         }
         return Decision.make(
-            knowledge, facts(of: alerts, for: delivery.receiver, tables.gapTracker),
+            knowledge, facts(of: alerts, for: delivery.receiver, tables),
             rules(of: delivery, after: entry, hasPeers: hasPeers, tables), beforeWait: beforeWait)
     }
 
-    private func facts(of alerts: [FlushAlert], for receiver: Receiver, _ gapTracker: GapTracker)
-        -> [AlertFacts]
-    {
+    private func facts(of alerts: [FlushAlert], for receiver: Receiver, _ tables: Tables) -> [AlertFacts] {
+        let (gapTracker, returns) = (tables.gapTracker, tables.groups[group].returns)
         var facts = alerts.map {
             AlertFacts(
                 hash: $0.hash, standing: $0.isOwed ? .owed : gapTracker.standing(of: $0.times, life: $0.life),
                 mute: .muted,
                 isStoredResolution: gapTracker.mayHaveFiredAgain(of: $0.times, at: startedAt.wall),
-                beganAt: $0.times.beganAt, expiredAt: $0.expiredAt)
+                beganAt: $0.times.beganAt, expiredAt: $0.expiredAt,
+                returnedAt: returns.isEmpty ? nil : returns[$0.slot])
         }
         for i in remaining { facts[i].mute = .none }
         guard let marks = plan.marks else { return facts }
@@ -93,7 +93,7 @@ extension Flush {
 
 extension AlertFacts {
     fileprivate mutating func add(_ marks: AlertMarks, _ relief: Sparing.Relief?, at now: Timestamp) {
-        (endsQuietly, refiredAt) = (marks.endsQuietly, marks.refiredAt)
+        (endsQuietly, isKept, refiredAt) = (marks.endsQuietly, marks.isKept, marks.refiredAt)
         muteEndedAt = max(marks.muteEndedAt, relief?.until ?? .zero)
         silence = marks.silence.map { ($0.startsAt, marks.hasRecentSilence) }
         if marks.isEscalated, let since = marks.escalatedAckStartedAt {

@@ -52,7 +52,11 @@ extension Flush {
         state.dropped.formUnion(
             muted.filter { $0.expiredAt != nil && !state.resolved.contains($0.hash) }.map(\.hash))
         // A return cancels its resolution, unless the delivery has yet to send news, which goes after that resolution.
-        let returned = unmuted.filter { isDone && $0.life == .firing && state.resolved.contains($0.hash) }
+        // A former receiver gets its news only when a step is due.
+        let isFormer = delivery?.role == .former
+        let hasNews =
+            !isDone || isFormer && unmuted.contains { $0.life == .firing && knowledge[$0.hash] != .firing }
+        let returned = unmuted.filter { !hasNews && $0.life == .firing && state.resolved.contains($0.hash) }
         state.dropped.formUnion(returned.filter { $0.times.beganAt >= state.until }.map(\.hash))
         state.resolved = state.resolved.union(expired.map(\.hash)).subtracting(returned.map(\.hash))
 
@@ -61,7 +65,8 @@ extension Flush {
             // has ended long ago if the integration lacks `send_resolved`, and may otherwise be known to a peer.
             // Scene: `a silenced alert pages when its silence ends after a withheld resolution`
             let firing = Set(unmuted.lazy.filter { !$0.isResolved && $0.expiredAt == nil }.map(\.hash))
-            let known = sendsResolved ? snapshot.map(\.hash) : entry.firing
+            // A former receiver goes on waiting for its muted alerts.
+            let known = isFormer ? [] : sendsResolved ? snapshot.map(\.hash) : entry.firing
             state.dropped.formUnion(known.filter { !firing.contains($0) && !state.resolved.contains($0) })
             state.closesIncident = entry.firing.allSatisfy {
                 state.resolved.contains($0) || state.dropped.contains($0)

@@ -21,6 +21,10 @@ struct PartTally {
     private var mutedEnds: [Int] = []
     /// Whether an open alert is reported as resolved, muted or not, and whether one stays open.
     private var (closesOpen, leavesOpen) = (false, false)
+    /// Whether an open alert has expired while it was muted. Alertmanager has forgotten it, so it keeps only a muted
+    /// end from closing the incident.
+    /// Scene: `an alert that expired while it was muted does not keep a step's incident open`
+    private var omitsExpired = false
     private var (allowsRepeats, knowsLiftedAcknowledgement) = (false, false)
     /// The latest of these times among the alerts: when one was acknowledged, when an acknowledgement or a
     /// mute ended, and when an alert began to fire again after its acknowledgement.
@@ -45,7 +49,7 @@ struct PartTally {
         let standing = alert.standing.trusted(known, knowledge, awaitsSenders: rules.awaitsSenders)
         if closesIncidentWhenMuted, standing?.isResolved == true,
             // The second case is an end that the group keeps for another integration.
-            alert.mute == .muted || alert.endsQuietly && known == .stillOpen
+            alert.mute == .muted || alert.isKept && known == .stillOpen && !isFormer
         {
             // In a page, it would empty `.CommonLabels`, from which templates take the priority.
             // Scene: `an end while muted is in no page`
@@ -57,7 +61,9 @@ struct PartTally {
             onlyIfOpen: isFormer || alert.standing.isResolved && alert.endsQuietly,
             reportsMuted: rules.integration.notifyResolvedWhenMuted)
         parts.append(part)
-        if known.isOpen, standing?.isResolved != true { leavesOpen = true }
+        if known.isOpen, standing?.isResolved != true {
+            if alert.expiredAt != nil, part == .omitted { omitsExpired = true } else { leavesOpen = true }
+        }
         switch part {
         case .omitted: break
         case .resolvedWhileMuted: closesOpen = true
@@ -124,7 +130,8 @@ struct PartTally {
         let isHeld = alerts.contains {
             !$0.standing.isResolved && (rules.isRouteMuted || !isFormer && knowledge.isIncidentHeld(by: $0))
         }
-        guard !isHeld, isFormer ? !open.isEmpty && !leavesOpen : !hasPaging && !hasListed else { return nil }
+        guard !isHeld, isFormer ? !open.isEmpty && !leavesOpen && !omitsExpired : !hasPaging && !hasListed
+        else { return nil }
         var message = Decision.Message(reason: .allAlertsResolved, positions: open.isEmpty ? mutedEnds : open)
         message.entry.resolved = message.positions.map { alerts[$0].hash }
         return message
@@ -132,7 +139,7 @@ struct PartTally {
 
     private var reason: NotifyReason? {
         if !isFormer, let reason = hasPaging ? eventReason ?? pageReason : resolvedReason { return reason }
-        if closesOpen, !leavesOpen {
+        if closesOpen, !leavesOpen, resolvesOpen || !omitsExpired {
             if !hasListed { return .allAlertsResolved }
             if rules.integration.sendResolved { return .someAlertsResolved }
         }

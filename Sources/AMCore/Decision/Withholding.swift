@@ -35,18 +35,31 @@ struct Withholding {
     private var message: Decision.Message? {
         let waiting = PartTally(knowledge, alerts.map(whileWaiting), rules)
         guard waiting.hasNewAlert || waiting.hasNewResolved || isOver else { return waiting.message }
+        let closes = withheld.closesIncident && !isReopened
         if waiting.hasNewAlert, rules.integration.sendResolved, rules.sendsWithheldFirst,
             alerts.contains(where: {
-                isUnreported($0) && !isFresh($0) || withheld.closesIncident && hasReturned($0)
+                isUnreported($0) && !isFresh($0) || closes && hasReturned($0)
             })
         {
-            guard var first = report(withReturned: withheld.closesIncident, isAlone: true) else {
+            guard var first = report(withReturned: closes, isAlone: true) else {
                 return waiting.message
             }
             first.entry.precedesPage = true
             return first
         }
         return report(withReturned: false, isAlone: false)
+    }
+
+    /// Whether an alert has returned no later than the new ones began. They then join its incident, as they would
+    /// have without the pause.
+    /// Scene: `a new alert that comes with the return joins the incident`
+    private var isReopened: Bool {
+        let firing = alerts.filter { $0.standing == .firing && $0.mute != .muted }
+        let (known, new) = (
+            firing.filter { knowledge[$0.hash] == .firing }, firing.filter { knowledge[$0.hash] != .firing }
+        )
+        guard let returnedAt = known.filter(hasReturned).compactMap(\.returnedAt).min() else { return false }
+        return new.allSatisfy { returnedAt <= ($0.returnedAt ?? $0.beganAt) }
     }
 
     private func hasReturned(_ alert: AlertFacts) -> Bool {

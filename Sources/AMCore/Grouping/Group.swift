@@ -40,6 +40,9 @@ package struct Group: Sendable {
     /// When its last flush began, if that had expired alerts, and otherwise zero. Alertmanager would have removed
     /// these alerts then.
     var expiriesSeenAt = Timestamp.zero
+    /// The `startsAt` with which expired alerts were posted again since the last flush. The stored alert may keep its
+    /// earlier one.
+    var returns: [AlertSlot: Timestamp] = [:]
     /// When the group was created, or zero if it was restored from the journal.
     var createdAt = Timestamp.zero
     /// The integrations in whose queues it waits. Without duplicates.

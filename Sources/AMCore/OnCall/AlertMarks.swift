@@ -24,6 +24,8 @@ struct AlertMarks: Sendable {
     /// Whether the alert's resolution is sent only to integrations that were notified that it fires, and not
     /// yet that it is resolved.
     var endsQuietly = false
+    /// Whether an earlier flush has seen it resolved, and the group keeps it for some integration.
+    var isKept = false
     /// When the latest active silence or acknowledgement began.
     private(set) var mutedAt = Timestamp.zero
     /// When one of its silences next begins or ends.

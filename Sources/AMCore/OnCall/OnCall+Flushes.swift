@@ -49,7 +49,7 @@ extension OnCall {
             // due. The step's receiver could get the report first, and its log entry would make the step
             // count as sent.
             if now.wall < marks.escalatedAt + limits.advanceDelay { marks.escalatedAckStartedAt = nil }
-            if one.isResolved, ended.contains(one.hash) { marks.endsQuietly = true }
+            if one.isResolved, ended.contains(one.hash) { (marks.endsQuietly, marks.isKept) = (true, true) }
             return marks
         }
     }
@@ -133,15 +133,18 @@ extension OnCall {
     /// - Parameter gone: The alerts that the group is about to remove. The kept ones are removed from this
     ///   set.
     mutating func keepOpenAlerts(of gone: inout Set<AlertSlot>, after flush: Flush, _ tables: Tables) {
-        guard case .onCall = flush.plan else { return }
+        guard case .onCall = flush.plan, !flush.keepsResolvedAlerts else { return }
         let unmuted = flush.remaining.map { flush.snapshot[$0].hash }
         var awaited = Set<UInt64>()
         for delivery in flush.deliveries where delivery.integration.sendResolved && !gone.isEmpty {
             let hashes = Set(tables.notificationLog[LogKey(flush.groupKey, delivery.id)]?.openAlerts ?? [])
-            // An incident needs no muted end later, because the end of the alert that holds it will close it.
-            let awaitsMuted =
-                delivery.integration.notifyResolvedWhenMuted && !delivery.integration.opensIncidents
-            awaited.formUnion(awaitsMuted ? hashes : hashes.intersection(unmuted))
+            // An incident needs no muted end later, because the end of the alert that holds it will close it. Only a
+            // former receiver waits for all its alerts, and then gets the unmuted ends together.
+            let (reportsMuted, opensIncidents) = (
+                delivery.integration.notifyResolvedWhenMuted, delivery.integration.opensIncidents
+            )
+            if reportsMuted, opensIncidents, delivery.role != .former { continue }
+            awaited.formUnion(reportsMuted && !opensIncidents ? hashes : hashes.intersection(unmuted))
         }
         let staying = flush.snapshot.filter { gone.contains($0.slot) && awaited.contains($0.hash) }
         gone.subtract(staying.map(\.slot))

@@ -82,6 +82,15 @@ struct WithheldResolutionTests {
             ])
     }
 
+    @Test(arguments: [400.0, 400.5]) func `a new alert that comes with the return joins the incident`(
+        second: Double
+    ) {
+        var scene = Self.paged()
+        scene.fire("A", at: 400)
+        scene.fire("B", at: second)
+        #expect(scene.pages(until: 3_000) == ["410 team +A+B new alerts added"])
+    }
+
     @Test func `a muted new alert ends no grace`() {
         var scene = Self.paged()
         scene.set(SilenceDraft("B", 20...9_000), at: 20)
@@ -155,6 +164,15 @@ struct WithheldResolutionTests {
         var scene = Self.paged(.onCall(steps: [.to("backup", after: 250)]))
         scene.fire("B", at: 230)
         #expect(scene.pages(until: 300).contains { $0.hasPrefix("260 backup") && $0.contains("+B") })
+    }
+
+    /// The acknowledgement ends the escalation, so `backup` only waits for the ends of `A` and `B`.
+    @Test func `an alert that expired while it was muted does not keep a step's incident open`() {
+        var scene = Self.paged(.onCall(steps: [.to("backup", after: 50)]), with: "B")
+        scene.acknowledge("A|B", 70...9_000)
+        scene.set(SilenceDraft("A", 100...9_000), at: 100)
+        scene.resolve("B", at: 400)
+        #expect(scene.pages(until: 1_000).contains("460 backup -B all alerts resolved"))
     }
 
     @Test func `a muted route does not make the other route's step page for a return`() {

@@ -215,7 +215,14 @@ struct PagerJudge {
                 // A step's receiver waits only for the alerts that it was paged for.
                 return isListed || channel.receiver != "backup" && (isHeard || spell.origin > last.at)
             }
-            if !firing.isEmpty { found.append(finding(.closedWhileFiring, resolve.at, firing)) }
+            // After a restart, the baseline still waits for an alert that Alertmanager has forgotten.
+            let isForgotten = spells.contains { spell in
+                spell.expires && spell.end < resolve.at && resolve.resolved.contains(spell.alert)
+                    && truth.scene.serverStops.contains { (spell.end - 240..<spell.end).overlaps($0) }
+            }
+            guard !firing.isEmpty else { continue }
+            found.append(
+                finding(.closedWhileFiring, resolve.at, firing, isForgotten ? .forgottenByAlertmanager : nil))
         }
         return found
     }

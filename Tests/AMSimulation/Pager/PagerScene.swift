@@ -181,6 +181,10 @@ struct PagerScene {
         let begin = (isPlain ? 4_200 : post.span.lowerBound + random.whole(1..<900)) + 0.5
         let span = begin..<begin + (isPlain ? Self.end : random.pick([900, 3_600, 14_400]))
         let labels = post.alert.labels.labels.filter { names.contains($0.name) }
+        // The baseline would reject the acknowledgement of an alert that has expired.
+        guard let last = posts.last(where: { $0.alert == post.alert && $0.at < begin }),
+            begin < last.span.upperBound
+        else { return }
         mutes.append(Mute(labels: labels, span: span, isAcknowledgement: true))
     }
 }
