@@ -93,7 +93,7 @@ def test_an_invalid_count_is_rejected_before_the_build(tmp_path: Path, value: st
     assert not (tmp_path / "builds").exists()
 
 
-@pytest.mark.parametrize("status, count", [(0, "8 passed, 0 failed"), (1, "7 passed, 1 failed")])
+@pytest.mark.parametrize("status, count", [(0, "9 passed, 0 failed"), (1, "8 passed, 1 failed")])
 def test_only_the_last_line_has_a_count(tmp_path: Path, status: int, count: str) -> None:
     result = make_test(tmp_path, "pass", f"LINT_STATUS={status}")
     assert re.findall(r"\d+ passed, \d+ failed", result.stdout) == result.stdout.splitlines()[-1:] == [count]

@@ -95,7 +95,7 @@ def test_without_node_1_the_page_arrives_and_its_link_works(machine, recipe_prog
     [button] = page["actions"]
     assert button["url"].startswith(site.link_url + "/ack/"), button
     headers = button.get("headers", {})
-    pressed = phone.request(button["method"], button["url"], data=button["body"], headers=headers)
+    pressed = phone.request(button["method"], button["url"], data=button.get("body"), headers=headers)
     assert pressed.status_code == 200, pressed.text
 
     machine.kill("nginx-am-1")

@@ -93,7 +93,7 @@ def test_prometheus_pages_and_the_button_acknowledges(site):
     origin = {"Origin": "https://ntfy.test", "Sec-Fetch-Site": "cross-site"}
     headers = button.get("headers", {}) | FORGED | origin
     phone = site.machine.client()
-    pressed = phone.request(button["method"], button["url"], data=button["body"], headers=headers)
+    pressed = phone.request(button["method"], button["url"], data=button.get("body"), headers=headers)
     assert pressed.status_code == 200 and not pressed.history, pressed.text
     assert pressed.headers["Access-Control-Allow-Origin"] == "*"
     reader = site.machine.client(site.tokens["prometheus"])
