@@ -168,14 +168,14 @@ def read_history(node: Client, peer: Client) -> None:
 
 
 def compare(shadow: Client, node: Client) -> None:
-    shadow.server.write("alertmanager.yml", BROKEN_TEMPLATE)
-    shadow.send("POST", "/-/reload")
     shadow.wait(OWN + "shadow", lambda result: "warmUpEndsAt" in result)
-    shadow.send("POST", V2 + "alerts", body=[alert("OnlyHere", "db")])
-    shadow.wait(OWN + "shadow", lambda result: result["differences"])
     # Only the shadow has the alert that inhibits the other one.
     inhibited = alert("MutedHere", "cache")
     shadow.send("POST", V2 + "alerts", body=[alert("NodeDown", "cache", severity="critical"), inhibited])
     node.send("POST", V2 + "alerts", body=[inhibited])
     shadow.wait(OWN + "shadow", lambda result: any("mutedBy" in one for one in result["differences"]))
+    shadow.server.write("alertmanager.yml", BROKEN_TEMPLATE)
+    shadow.send("POST", "/-/reload")
+    shadow.send("POST", V2 + "alerts", body=[alert("OnlyHere", "db")])
+    shadow.wait(OWN + "shadow", lambda result: "would-fail" in [one["kind"] for one in result["differences"]])
     shadow.get(OWN + "shadow")

@@ -19,6 +19,7 @@ route:
   - {matchers: [team=shop], receiver: robot}
   - {matchers: [team=help], receiver: desk}
   - {matchers: [team=office], active_time_intervals: [office-hours]}
+  - {matchers: [team=cache], group_interval: 1s}
 receivers:
 - name: duty
   on_call: [{receivers: [phone-1, phone-2], start: YESTERDAY 09:00, location: Europe/Berlin}]

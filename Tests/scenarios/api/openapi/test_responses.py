@@ -90,7 +90,7 @@ def play(program, contract, stack):
     alert_steps.reload(node)
     alert_steps.read_history(node, peer)
     node.send("GET", OWN + "shadow", 404)
-    trial = ("--shadow", "--shadow.warm-up=0s", "--cluster.peer=" + address)
+    trial = ("--shadow", "--shadow.warm-up=0s", "--cluster.peer-timeout=1s", "--cluster.peer=" + address)
     alert_steps.compare(start({}, *cluster, *trial, "--cluster.listen-address=127.0.0.1:0"), node)
     # A node that has started without its state does not know the alerts of the link.
     alone = start({}, "--cluster.listen-address=")
