@@ -49,7 +49,7 @@ struct PartTally {
         let standing = alert.standing.trusted(known, knowledge, awaitsSenders: rules.awaitsSenders)
         if closesIncidentWhenMuted, standing?.isResolved == true,
             // The second case is an end that the group keeps for another integration.
-            alert.mute == .muted || alert.isKept && known == .stillOpen && !isFormer
+            alert.mute == .muted || alert.isKept && known == .stillOpen && rules.role == .own
         {
             // In a page, it would empty `.CommonLabels`, from which templates take the priority.
             // Scene: `an end while muted is in no page`

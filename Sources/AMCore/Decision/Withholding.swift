@@ -41,13 +41,15 @@ struct Withholding {
                 isUnreported($0) && !isFresh($0) || closes && hasReturned($0)
             })
         {
-            guard var first = report(withReturned: closes, isAlone: true) else {
+            guard var first = report(withReturned: closes, omitsNew: true, omitsEnds: true) else {
                 return waiting.message
             }
             first.entry.precedesPage = true
             return first
         }
-        return report(withReturned: false, isAlone: false)
+        // An alert that was acknowledged before its first notification must not keep the old incident open.
+        // Scene: `an acknowledged new alert does not join a withheld resolution`
+        return report(withReturned: false, omitsNew: closes && !waiting.hasNewAlert, omitsEnds: false)
     }
 
     /// Whether an alert has returned no later than the new ones began. They then join its incident, as they would
@@ -110,15 +112,16 @@ struct Withholding {
 
     /// - Parameters:
     ///   - withReturned: Whether withheld alerts that fire again are reported as resolved too.
-    ///   - isAlone: Whether all other news is left to the next message.
-    private func report(withReturned: Bool, isAlone: Bool) -> Decision.Message? {
+    ///   - omitsNew: Whether alerts that the receiver does not have as firing are left to a later message.
+    ///   - omitsEnds: The same for other resolved alerts.
+    private func report(withReturned: Bool, omitsNew: Bool, omitsEnds: Bool) -> Decision.Message? {
         var ended: Set<Int> = []
         let facts = alerts.indices.map { i in
             var alert = alerts[i]
             if isUnreported(alert) || withReturned && hasReturned(alert) {
                 if !alert.standing.isResolved { ended.insert(i) }
                 (alert.standing, alert.mute) = (.resolved, .none)
-            } else if isAlone, alert.standing.isResolved || knowledge[alert.hash] != .firing {
+            } else if alert.standing.isResolved ? omitsEnds : omitsNew && knowledge[alert.hash] != .firing {
                 (alert.standing, alert.mute) = (.unconfirmed, .muted)
             } else {
                 alert = whileWaiting(alert)

@@ -91,6 +91,13 @@ struct WithheldResolutionTests {
         #expect(scene.pages(until: 3_000) == ["410 team +A+B new alerts added"])
     }
 
+    @Test func `an acknowledged new alert does not join a withheld resolution`() {
+        var scene = Self.paged(.onCall(route: { $0.groupWait = .seconds(30) }))
+        scene.fire("B", at: 400)
+        scene.acknowledge("B", 405...9_000)
+        #expect(scene.pages(until: 3_000, after: 30) == ["1530 team -A all alerts resolved"])
+    }
+
     @Test func `a muted new alert ends no grace`() {
         var scene = Self.paged()
         scene.set(SilenceDraft("B", 20...9_000), at: 20)

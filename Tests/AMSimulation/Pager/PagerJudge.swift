@@ -127,7 +127,9 @@ struct PagerJudge {
             if channel.kind == "webhook", shows(first), !naming.contains(where: shows) {
                 return [finding(.notNamed, first.at, [spell], .cutByMaxAlerts)]
             }
-            return excuse == .sameAlertReturns ? [] : downgrade(named, first, [spell])
+            // An earlier message may have listed it as acknowledged, or beside a resolution that went first.
+            let counterpart = naming.last { abs($0.at - first.at) <= Self.slack } ?? named
+            return excuse == .sameAlertReturns ? [] : downgrade(counterpart, first, [spell])
         }
     }
 
@@ -179,7 +181,24 @@ struct PagerJudge {
                         $0.alert == alert && $0.begin <= message.at && message.at <= $0.end + Self.flush
                     }
             }
-        return [finding(.lowerPriority, expected.at, due, isByPhase ? .shorterThanFlush : nil)]
+        let isHidden = message.alerts.allSatisfy {
+            $0.alert.isCritical || isHiddenInBaseline($0.alert, message)
+        }
+        let excuse: PagerRow? = isByPhase ? .shorterThanFlush : isHidden ? .listedByAlertmanager : nil
+        return [finding(.lowerPriority, expected.at, due, excuse)]
+    }
+
+    /// Whether a message lists a posted end that is not muted, as Alertmanager would, and an acknowledgement may keep
+    /// it out of the baseline's. Prometheus repeats an end for 15 minutes.
+    private func isHiddenInBaseline(_ alert: PagerScene.Alert, _ message: PagerMessage) -> Bool {
+        guard var spell = spells.last(where: { $0.alert == alert && $0.begin <= message.at }), !spell.expires,
+            message.resolved.contains(alert), message.at <= spell.end + 900 + Self.flush
+        else { return false }
+        spell.end = .infinity
+        return truth.isHeard(spell, at: message.at, by: message.receiver)
+            && truth.scene.mutes.contains {
+                $0.isAcknowledgement && $0.span.lowerBound <= message.at && $0.matches(alert)
+            }
     }
 
     private func wrongClosings() -> [Finding] {
@@ -221,8 +240,10 @@ struct PagerJudge {
                     && truth.scene.serverStops.contains { (spell.end - 240..<spell.end).overlaps($0) }
             }
             guard !firing.isEmpty else { continue }
-            found.append(
-                finding(.closedWhileFiring, resolve.at, firing, isForgotten ? .forgottenByAlertmanager : nil))
+            let isHidden = resolve.resolved.contains { isHiddenInBaseline($0, resolve) }
+            let excuse: PagerRow? =
+                isForgotten ? .forgottenByAlertmanager : isHidden ? .listedByAlertmanager : nil
+            found.append(finding(.closedWhileFiring, resolve.at, firing, excuse))
         }
         return found
     }

@@ -13,6 +13,7 @@ package enum PagerRow: String, CaseIterable, Sendable {
     case sameAlertReturns = "excused: the same alert returns within its grace"
     case shorterThanFlush = "excused: a state lasts less than a flush"
     case forgottenByAlertmanager = "closed for an alert that a restarted Alertmanager has forgotten"
+    case listedByAlertmanager = "an acknowledged end that Alertmanager lists too, and the baseline hides"
     case cutByMaxAlerts = "not named, because max_alerts cuts it"
 
     case pages = "pages"
