@@ -50,6 +50,10 @@ extension Flush {
                 beganAt: $0.times.beganAt, expiredAt: $0.expiredAt,
                 returnedAt: returns.isEmpty ? nil : returns[$0.slot])
         }
+        for i in alerts.indices where alerts[i].expiredAt != nil {
+            let deadline = gapTracker.confirmationDeadline(of: alerts[i].times, withGrace: false)
+            facts[i].isInRestartWait = startedAt.wall < deadline ?? .zero
+        }
         for i in remaining { facts[i].mute = .none }
         guard let marks = plan.marks else { return facts }
         let reliefs = plan.sparing(of: receiver).reliefs

@@ -34,7 +34,11 @@ struct Withholding {
 
     private var message: Decision.Message? {
         let waiting = PartTally(knowledge, alerts.map(whileWaiting), rules)
-        guard waiting.hasNewAlert || waiting.hasNewResolved || isOver else { return waiting.message }
+        // After a restart of the server, another alert's end says nothing about one whose updates were missed. Only a
+        // page needs the incident closed.
+        // Scene: `an alert that expired during a restart of the server holds no incident open`
+        let hasEnd = waiting.hasNewResolved && !alerts.contains { $0.isInRestartWait && isUnreported($0) }
+        guard waiting.hasNewAlert || hasEnd || isOver else { return waiting.message }
         let closes = withheld.closesIncident && !isReopened
         if waiting.hasNewAlert, rules.integration.sendResolved, rules.sendsWithheldFirst,
             alerts.contains(where: {

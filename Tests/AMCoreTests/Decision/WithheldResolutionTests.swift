@@ -251,9 +251,9 @@ struct WithheldResolutionTests {
     }
 
     /// The server is down from 200 to 300. Senders then have 135 seconds to repeat their alerts.
-    @Test(arguments: [(330.0, "+A-B"), (500, "-A-B")])
+    @Test(arguments: [330.0, 500])
     func `an alert that expired during a restart of the server holds no incident open`(
-        end: Double, sent: String
+        end: Double
     ) {
         var scene = Self.paged(with: "B")
         scene.advance(to: 200)
@@ -262,7 +262,7 @@ struct WithheldResolutionTests {
         scene.fire("B", at: 700)
         scene.advance(to: 800)
         let names = scene.notifications.map(\.notification.names)
-        #expect(names == ["+A+B", sent] + (end < 435 ? ["-A", "+B"] : ["+B"]))
+        #expect(names == ["+A+B", "+A-B", "-A", "+B"])
     }
 
     /// The service takes four seconds to respond.

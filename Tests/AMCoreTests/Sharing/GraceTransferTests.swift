@@ -46,7 +46,7 @@ struct GraceTransferTests {
         scene.send("B", at: 20, until: 9_000)
         scene.rollOut(at: 150)
         scene.send("B", at: 200, until: 200)
-        #expect(scene.messages(until: 280) == ["+A+B", "+A-B"])
+        #expect(scene.messages(until: 280) == ["+A+B", "-A-B"])
     }
 
     /// After a joint restart the peer withholds the alert.
@@ -94,7 +94,7 @@ struct GraceTransferTests {
         var scene = Self.paged(settings)
         scene.send("B", at: 20, until: 9_000)
         scene.rollOut(at: 105)
-        #expect(scene.messages(until: 230) == ["+A", "+A+B"])
+        #expect(scene.messages(until: 230) == ["+A", "-A+B"])
     }
 
     @Test(.long, arguments: [false, true])
