@@ -68,9 +68,12 @@ extension Flush {
             // A former receiver goes on waiting for its muted alerts.
             let known = isFormer ? [] : sendsResolved ? snapshot.map(\.hash) : entry.firing
             state.dropped.formUnion(known.filter { !firing.contains($0) && !state.resolved.contains($0) })
-            state.closesIncident = entry.firing.allSatisfy {
-                state.resolved.contains($0) || state.dropped.contains($0)
-            }
+            // It would list an acknowledged alert too, even if the receiver has not heard of that one.
+            state.closesIncident =
+                (isFormer || firing.isEmpty)
+                && entry.firing.allSatisfy {
+                    state.resolved.contains($0) || state.dropped.contains($0)
+                }
         }
         // An attempt without a response may have reached the receiver.
         // Scene: `an alert pages when it returns after its resolution had no response`

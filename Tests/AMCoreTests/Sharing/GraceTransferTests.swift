@@ -102,7 +102,7 @@ struct GraceTransferTests {
         sharesAlerts: Bool
     ) {
         var scene = Self.paged(sharesAlerts: sharesAlerts)
-        scene.restartAll(at: 120)
+        scene.restartAll(at: 95)
         scene.rollOut([0], at: 150)
         scene.send("B", at: 300, until: 9_000)
         scene.send("B", at: 350, until: 350)
