@@ -124,7 +124,7 @@ enum Decision: Sendable {
         }
         message.entry.keepsAllOpen = rules.hasPeers && rules.awaitsSenders
         // Pass on what this node waits for. Otherwise any node would resolve the group after this message.
-        // Scene: `a message of a node that lacks an unconfirmed alert does not let the group resolve`
+        // Scene: `a message of a node that lacks an unconfirmed alert keeps that alert open`
         if rules.hasPeers, rules.mayLackUnconfirmedAlerts {
             message.entry.unseen = missingAlerts(knowledge, alerts, rules)
         }

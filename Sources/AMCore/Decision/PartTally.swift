@@ -43,7 +43,7 @@ struct PartTally {
 
     private mutating func add(_ alert: AlertFacts) {
         // The last message omitted an unseen alert only because its node lacked it, so list it again.
-        // Scene: `a message of a node that lacks an unconfirmed alert does not let the group resolve`
+        // Scene: `a message of a node that lacks an unconfirmed alert keeps that alert open`
         let isUnseen = alert.standing == .unconfirmed && knowledge.unseen.contains(alert.hash)
         let known = isUnseen ? .firing : knowledge[alert.hash]
         let standing = alert.standing.trusted(known, knowledge, awaitsSenders: rules.awaitsSenders)

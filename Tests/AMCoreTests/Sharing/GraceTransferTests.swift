@@ -98,15 +98,15 @@ struct GraceTransferTests {
     }
 
     @Test(.long, arguments: [false, true])
-    func `a message of a node that lacks an unconfirmed alert does not let the group resolve`(
+    func `a message of a node that lacks an unconfirmed alert keeps that alert open`(
         sharesAlerts: Bool
     ) {
         var scene = Self.paged(sharesAlerts: sharesAlerts)
-        scene.restartAll(at: 95)
+        scene.restartAll(at: 120)
         scene.rollOut([0], at: 150)
         scene.send("B", at: 300, until: 9_000)
         scene.send("B", at: 350, until: 350)
-        #expect(scene.messages(until: 490) == ["+A", "+B", "+A-B"])
+        #expect(scene.messages(until: 490) == ["+A", "+B", "-A-B"])
     }
 
     @Test(.long, arguments: [0, 20, 9_000] as [Int64])
