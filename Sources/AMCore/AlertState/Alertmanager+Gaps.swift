@@ -176,7 +176,9 @@ extension Tables {
                 guard $0.sendResolved, let entry = notificationLog[LogKey(key(of: group), own, $0)] else {
                     return false
                 }
-                return entry.timestamp > expiredAt && !entry.openAlerts.contains(hash(of: slot))
+                // An alert that was muted stays open in the entry that has closed its incident.
+                return entry.timestamp > expiredAt
+                    && !(entry.isIncidentOpen && entry.openAlerts.contains(hash(of: slot)))
             }
         }
     }

@@ -98,6 +98,15 @@ struct WithheldResolutionTests {
         #expect(scene.pages(until: 3_000, after: 30) == ["1530 team -A all alerts resolved"])
     }
 
+    @Test func `an acknowledged alert pages when it returns after its incident was closed without it`() {
+        var scene = Self.paged(with: "B")
+        scene.acknowledge("A", 20...9_000)
+        scene.set(SilenceDraft("A", 100...450), at: 100)
+        scene.resolve("B", at: 400)
+        scene.fire("A", at: 500)
+        #expect(scene.attempts(until: 700).map { $0.suffix(2) } == ["+B", "-B", "+A"])
+    }
+
     @Test func `a muted new alert ends no grace`() {
         var scene = Self.paged()
         scene.set(SilenceDraft("B", 20...9_000), at: 20)
