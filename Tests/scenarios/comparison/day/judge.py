@@ -38,6 +38,9 @@ OTHER_CAUSE = "false resolved: other"
 CAUSES = (OTHER_CAUSE, LONE_RESTART, WITH_NEWS, LONG_FOR, LOST_VOLUME)  # The strictest first.
 FALSE_RESOLVED = "(false resolved)"  # Their sum.
 DROPS = "drops what lasts"  # The opposite error of "lists what was over".
+# A pager has an incident for each group, and a trigger pages only if that incident is not open.
+OPENED = "(pager: incidents opened)"
+JOINS = "pager: joins an ended incident"
 
 
 class Page(NamedTuple):
@@ -51,6 +54,7 @@ class Score:
     pages: dict[tuple[int, Incident, str], Page] = field(default_factory=dict)
     faults: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
     messages: dict[str, int] = field(default_factory=lambda: defaultdict(int))
+    opened_incidents: int = 0
     resolved_delays: list[float] = field(default_factory=list)
     lost_end_delays: list[float] = field(default_factory=list)
     watchdog_gaps: list[float] = field(default_factory=list)
@@ -65,6 +69,8 @@ class Score:
         return {
             "(pages owed)": len(self.pages),
             **counts("never told", "overdue", "continued without a page"),
+            OPENED: self.opened_incidents,
+            **counts(JOINS),
             FALSE_RESOLVED: sum(false_resolved.values()),
             **false_resolved,
             **counts("pages for what was over", "pages for what was muted", "missing resolved", "duplicates"),
@@ -175,10 +181,27 @@ class Judge:
             and all(truth.is_wanted(alert, destination, moment) for moment in truth.lately(at))
         ]
 
+    def trigger(self, message: Message) -> None:
+        """Counts a page, or the new alerts that page nobody because they join an incident whose problems are
+        long over."""
+        at, held = message.at, self.open[message.destination, message.group]
+        if not held:
+            self.score.opened_incidents += 1
+            return
+        ended_at = max(one.end if (one := self.truth.latest(alert, at)) else 0 for alert in held)
+        new = [
+            alert
+            for alert in message.firing
+            if (one := self.truth.latest(alert, at)) and ended_at + PATIENCE < one.fires
+        ]
+        self.fault(JOINS, at, message.destination, new)
+
     def read(self, message: Message) -> None:
         truth, at, destination = self.truth, message.at, message.destination
         group = (destination, message.group)
         self.score.messages[destination] += 1
+        if destination == "pager" and message.firing:
+            self.trigger(message)
         new = [alert for alert in message.firing if self.is_news(message, alert, True)]
         # A message without firing alerts closes the pager's incident, also for the alerts that it leaves out.
         left_out = (

@@ -8,9 +8,11 @@ from scenarios.comparison.day import judge
 from scenarios.comparison.day.judge import (
     DROPS,
     FALSE_RESOLVED,
+    JOINS,
     LONE_RESTART,
     LONG_FOR,
     LOST_VOLUME,
+    OPENED,
     OTHER_CAUSE,
     WITH_NEWS,
     score_days,
@@ -81,6 +83,23 @@ class TestOwedPages:
     def test_a_much_later_failure_that_is_not_paged_was_never_told(self):
         posts, incidents = firing_posts(20, 600) + firing_posts(1420, 2100), ((0, 620), (1400, 9000))
         assert figures(posts, [page(50)], "prometheus", incidents)["never told"] == 1
+
+
+class TestPagerWithIncidents:
+    OTHER = ALERT._replace(pod="web")
+
+    @pytest.mark.parametrize(
+        ("first_ends", "closes", "expected"),
+        [(620, True, (2, 0)), (620, False, (1, 1)), (1300, False, (1, 0)), (9000, False, (1, 0))],
+        ids=["closed before", "left open", "just ended", "still fires"],
+    )
+    def test_a_new_alert_pages_only_if_the_incident_is_closed(self, first_ends, closes, expected):
+        incidents = [Incident(ALERT, 0, first_ends), Incident(self.OTHER, 1400, 9000)]
+        posts = firing_posts(20, min(first_ends, 2100))
+        posts += [one._replace(alert=self.OTHER) for one in firing_posts(1420, 2100)]
+        messages = [page(50), *[resolution(1440)] * closes, page(1450)._replace(firing=[self.OTHER])]
+        found = score_days([Day(2100, incidents, [], {"ours": Diary(messages=messages)}, posts)])["ours"]
+        assert (found.figures()[OPENED], found.figures()[JOINS]) == expected
 
 
 class TestFalseResolved:
@@ -230,8 +249,11 @@ class TestVerdict:
     @pytest.mark.parametrize("name", ["ours", "no-grace"])
     def test_a_thousand_against_none_fails_in_every_figure_that_is_a_fault(self, name):
         passing = [one for one in figures([], []) if self.verdict(name, one, 1000, 0, 0) != [one]]
-        # Two only describe the day, one is a sum of judged figures, and one is the configured wait.
-        assert passing == ["(pages owed)", FALSE_RESOLVED, "(pager messages)", "(lost ends: worst delay s)"]
+        # Three only describe the day, one is a sum of judged figures, and one is the configured wait.
+        assert passing == [
+            *("(pages owed)", OPENED, FALSE_RESOLVED, "(pager messages)"),
+            "(lost ends: worst delay s)",
+        ]
 
     @pytest.mark.parametrize(
         ("name", "figure", "value", "original", "control"),
