@@ -9,6 +9,7 @@ import Testing
 /// Which failures a shadow reports while made-up contents replace its missing secret files.
 struct RehearsalTests {
     private static let broken: String = #"'{{ template "missing" . }}'"#
+    private static let responder: String = "{type: team, name: \(broken)}"
     private static let token: String = "http_config: {authorization: {credentials_file: /token}}"
     private static let mail: String =
         "smarthost: '127.0.0.1:9', auth_username: a, auth_password_file: /password"
@@ -34,6 +35,7 @@ struct RehearsalTests {
         ("pagerduty", "url: 'http://127.0.0.1:9/', routing_key: \(broken), \(token)"),
         ("jira", "api_url: 'http://127.0.0.1:9/', issue_type: Bug, project: \(broken), \(token)"),
         ("sns", "api_url: 'http://127.0.0.1:9/', sigv4: {region: r}, topic_arn: \(broken), \(token)"),
+        ("opsgenie", "api_url: 'http://127.0.0.1:9/', api_key_file: /key, responders: [\(responder)]"),
         ("email", "from: a@localhost, to: \(broken), \(mail)"),
         ("email", "from: \(broken), to: a@localhost, \(mail)"),
     ])

@@ -204,7 +204,7 @@ package final class OpsGenie: Integration {
             }
         }
         if objects.isEmpty, let first = failures.first {
-            throw DeliveryFailure(first.description, mayRetry: false)
+            throw DeliveryFailure(first.description, mayRetry: false, isFromTemplate: true)
         }
         for failure in failures { rendering.context.reportTemplateFailure(rendering.notification, failure) }
         return objects
