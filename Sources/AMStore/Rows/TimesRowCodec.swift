@@ -13,7 +13,7 @@ struct TimesRowCodec {
     private static let endless: UInt8 = 32
     /// With `timeout`, it is `hasFormat6Flag`. Alone it is `isFromRuleEvaluator`. Format 6
     /// also set it alone, but only for an unconfirmed alert, which waits for its sender anyway.
-    private static let marked: UInt8 = 64
+    private static let fromRuleEvaluator: UInt8 = 64
     private static let known: UInt8 = 127
 
     private var start = Timestamp.epoch
@@ -38,7 +38,9 @@ struct TimesRowCodec {
         // The format has no flag for a shortened timeout, so it is stored as a timeout. Neither gets the
         // resolve grace.
         var flags: UInt8 = times.isTimeout || times.shortensTimeout ? Self.timeout : 0
-        if flags == Self.timeout ? times.hasFormat6Flag : times.isFromRuleEvaluator { flags |= Self.marked }
+        if flags == Self.timeout ? times.hasFormat6Flag : times.isFromRuleEvaluator {
+            flags |= Self.fromRuleEvaluator
+        }
         if times.startOffset != 0 || times.endOffset != 0 { flags |= Self.offsets }
         if times.updatedAt == update { flags |= Self.sameUpdate }
         if isEndless { flags |= Self.endless } else if length == self.length { flags |= Self.sameLength }
@@ -85,9 +87,9 @@ struct TimesRowCodec {
         var times = AlertTimes(
             startsAt: start, endsAt: flags & Self.endless != 0 ? .zero : end, updatedAt: update,
             isTimeout: flags & Self.timeout != 0)
-        let isMarked = flags & Self.marked != 0
-        times.hasFormat6Flag = isMarked && times.isTimeout
-        times.isFromRuleEvaluator = isMarked && !times.isTimeout
+        let hasFlag = flags & Self.fromRuleEvaluator != 0
+        times.hasFormat6Flag = hasFlag && times.isTimeout
+        times.isFromRuleEvaluator = hasFlag && !times.isTimeout
         if flags & Self.offsets != 0 {
             times.startOffset = Int16(truncatingIfNeeded: row.signed())
             times.endOffset = Int16(truncatingIfNeeded: row.signed())
