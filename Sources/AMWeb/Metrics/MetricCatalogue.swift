@@ -190,7 +190,7 @@ enum MetricCatalogue {
     /// See [safe start](failures.md#too-many-alerts).
     static let safeStart = gauge(
         "amserver_safe_start",
-        "Whether the server dropped its stored alerts in the last 30 minutes, after repeated crashes.")
+        "Whether the server made a safe start in the last 30 minutes, after repeated crashes.")
     /// See [too many alerts](failures.md#too-many-alerts).
     static let totalLimit = gauge("amserver_alerts_limit", "The total alert limit; 0: no limit.")
     static let totalLimitUsed = gauge(
