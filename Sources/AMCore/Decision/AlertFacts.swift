@@ -75,4 +75,6 @@ struct DeliveryRules: Sendable {
     var awaitsGroupWait = false
     /// Whether a withheld resolution may go before a new alert. If it has failed, both share one message.
     var sendsWithheldFirst = true
+    /// Whether the receiver is a former one, and this flush ends a resolve grace for the route's own receiver.
+    var followsEarlyReport = false
 }

@@ -30,7 +30,15 @@ extension Alertmanager {
 
     /// Call when a peer has sent a log entry that is no newer than this node's.
     mutating func amendLog(from copy: LogEntry) {
-        // Accept the peer's amendments only if this node started without a journal and is still joining. Any
+        // An Alertmanager in the peer's place would have reported the expiries that this node has missed.
+        // Scene: `a node that was away learns what its peer has withheld`
+        if copy.withholds, tables.gapTracker.awaitsSenders(at: now.wall),
+            var known = tables.notificationLog[copy.key], known.timestamp == copy.timestamp, !known.withholds
+        {
+            known.withheld = copy.withheld
+            write(known, isShared: false)
+        }
+        // Accept other amendments only if this node started without a journal and is still joining. Any
         // other node has seen the alerts itself. A peer that has missed updates may wrongly consider an alert
         // ended, and its amendment would make this node page again.
         // Scene: `a running node does not take over the amendment of a peer`

@@ -78,11 +78,14 @@ extension Flush {
         }
         (rules.expiriesSeenAt, rules.awaitsGroupWait) = (tables.groups[group].expiriesSeenAt, awaitsGroupWait)
         rules.sendsWithheldFirst =
-            !delivery.hasSentWithheld
+            delivery.withheldSentAt == nil
             && !tables.groups[group].withheldFailures.contains {
                 $0.integration == delivery.id && $0.isGivenUp
             }
         guard plan.marks != nil else { return rules }
+        rules.followsEarlyReport =
+            delivery.role == .former
+            && deliveries.contains { $0.role == .own && (!$0.endedEarly.isEmpty || $0.withheldSentAt != nil) }
         rules.sharesLogEntry = route.sharedReceivers.contains(ByteKey(delivery.receiver.name))
         rules.schedule =
             switch delivery.role {

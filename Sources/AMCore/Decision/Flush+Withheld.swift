@@ -35,7 +35,7 @@ extension Flush {
         let sendsResolved =
             tables.route(of: group).recipient(named: id.receiver).integration(id)?.sendResolved == true
         let delivery = deliveries.first { $0.id == id }
-        let isDone = delivery?.state ?? .done == .done
+        let (isDone, isFormer) = (delivery?.state ?? .done == .done, delivery?.role == .former)
         var (unmuted, muted) = ([FlushAlert](), [FlushAlert]())
         let kept = Set(remaining)
         for (i, alert) in snapshot.enumerated() {
@@ -46,17 +46,14 @@ extension Flush {
         let expired = unmuted.filter {
             $0.expiredAt != nil && !state.resolved.contains($0.hash)
                 && (knowledge.lists($0.hash)
-                    || knowledge.isFresh(
-                        expiryAt: $0.expiredAt, seenUpTo: tables.groups[group].expiriesSeenAt))
+                    || !isFormer
+                        && knowledge.isFresh(
+                            expiryAt: $0.expiredAt, seenUpTo: tables.groups[group].expiriesSeenAt))
         }
         state.dropped.formUnion(
             muted.filter { $0.expiredAt != nil && !state.resolved.contains($0.hash) }.map(\.hash))
         // A return cancels its resolution, unless the delivery has yet to send news, which goes after that resolution.
-        // A former receiver gets its news only when a step is due.
-        let isFormer = delivery?.role == .former
-        let hasNews =
-            !isDone || isFormer && unmuted.contains { $0.life == .firing && knowledge[$0.hash] != .firing }
-        let returned = unmuted.filter { !hasNews && $0.life == .firing && state.resolved.contains($0.hash) }
+        let returned = unmuted.filter { isDone && $0.life == .firing && state.resolved.contains($0.hash) }
         state.dropped.formUnion(returned.filter { $0.times.beganAt >= state.until }.map(\.hash))
         state.resolved = state.resolved.union(expired.map(\.hash)).subtracting(returned.map(\.hash))
 

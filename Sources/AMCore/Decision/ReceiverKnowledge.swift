@@ -70,6 +70,8 @@ struct ReceiverKnowledge: Sendable {
         if self[alert] == .firing { states[alert] = .stillOpen }
     }
 
+    mutating func forget(_ alert: UInt64) { states[alert] = nil }
+
     /// Marks alerts as already reported as resolved, unless the receiver is waiting for their resolution. The
     /// log entry lists only what the last notification resolved. Use this to add what earlier notifications
     /// resolved.

@@ -38,9 +38,13 @@ struct Withholding {
         // page needs the incident closed.
         // Scene: `an alert that expired during a restart of the server holds no incident open`
         let hasEnd = waiting.hasNewResolved && !alerts.contains { $0.isInRestartWait && isUnreported($0) }
-        guard waiting.hasNewAlert || hasEnd || isOver else { return waiting.message }
+        // A former receiver gets no new alerts. If it kept its incident for longer than the route's own receiver, the
+        // step of the next failure would join it.
+        // Scene: `a step's incident closes with the team's, so that the next step pages`
+        let hasNewAlert = waiting.hasNewAlert || rules.followsEarlyReport
+        guard hasNewAlert || hasEnd || isOver else { return waiting.message }
         let closes = withheld.closesIncident && !isReopened
-        if waiting.hasNewAlert, rules.integration.sendResolved, rules.sendsWithheldFirst,
+        if hasNewAlert, rules.integration.sendResolved, rules.sendsWithheldFirst,
             alerts.contains(where: {
                 isUnreported($0) && !isFresh($0) || closes && hasReturned($0)
             })
@@ -53,7 +57,7 @@ struct Withholding {
         }
         // An alert that was acknowledged before its first notification must not keep the old incident open.
         // Scene: `an acknowledged new alert does not join a withheld resolution`
-        return report(withReturned: false, omitsNew: closes && !waiting.hasNewAlert, omitsEnds: false)
+        return report(withReturned: false, omitsNew: closes && !hasNewAlert, omitsEnds: false)
     }
 
     /// Whether an alert has returned no later than the new ones began. They then join its incident, as they would
@@ -119,20 +123,22 @@ struct Withholding {
     ///   - omitsNew: Whether alerts that the receiver does not have as firing are left to a later message.
     ///   - omitsEnds: The same for other resolved alerts.
     private func report(withReturned: Bool, omitsNew: Bool, omitsEnds: Bool) -> Decision.Message? {
-        var ended: Set<Int> = []
+        var (ended, known) = (Set<Int>(), knowledge)
         let facts = alerts.indices.map { i in
             var alert = alerts[i]
             if isUnreported(alert) || withReturned && hasReturned(alert) {
                 if !alert.standing.isResolved { ended.insert(i) }
                 (alert.standing, alert.mute) = (.resolved, .none)
             } else if alert.standing.isResolved ? omitsEnds : omitsNew && knowledge[alert.hash] != .firing {
+                // If an earlier failure of it is still open, the new one must not keep that incident open.
+                if !alert.standing.isResolved, alert.beganAt > known.notifiedAt { known.forget(alert.hash) }
                 (alert.standing, alert.mute) = (.unconfirmed, .muted)
             } else {
                 alert = whileWaiting(alert)
             }
             return alert
         }
-        guard var message = PartTally(knowledge, facts, rules).message else { return nil }
+        guard var message = PartTally(known, facts, rules).message else { return nil }
         message.endedEarly = message.positions.filter(ended.contains)
         return message
     }

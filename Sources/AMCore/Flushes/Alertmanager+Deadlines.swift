@@ -64,7 +64,7 @@ extension Alertmanager {
             return
         }
         tables.groups[flush.group].markMissed(of: flush, i)
-        if wasInFlight { countWithheldFailure(flush, i, mayRetry: true) }
+        if wasInFlight { countWithheldFailure(flush, i, mayRetry: true, .contextDeadlineExceeded) }
         // Report the last failure before the deadline, not the deadline itself.
         let last = flush.deliveries[i].lastFailure
         let why = last.isEmpty ? DeliveryOutcome.deadlineExceeded : last

@@ -78,7 +78,7 @@ extension Alertmanager {
             }
             tables.groups[flush.group].markMissed(of: flush, i)
             markFailing(flush, i, text)
-            let givesUpWithheld = countWithheldFailure(flush, i, mayRetry: mayRetry)
+            let givesUpWithheld = countWithheldFailure(flush, i, mayRetry: mayRetry, reason)
             if mayRetry, !inFlight.hasPassedDeadline, !givesUpWithheld {
                 scheduleRetry(&flush, i, text, reason, atLeast: Backoff.asked(in: outcome, options.limits))
             } else {

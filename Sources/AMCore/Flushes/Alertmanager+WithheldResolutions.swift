@@ -15,14 +15,20 @@ extension Alertmanager {
     /// Scene: `a resolution that keeps failing holds a page back for one flush`
     /// - Returns: Whether a withheld resolution is given up.
     @discardableResult
-    mutating func countWithheldFailure(_ flush: Flush, _ i: Int, mayRetry: Bool) -> Bool {
+    mutating func countWithheldFailure(_ flush: Flush, _ i: Int, mayRetry: Bool, _ reason: FailureReason)
+        -> Bool
+    {
         let (delivery, group) = (flush.deliveries[i], flush.group)
         let earlier = tables.groups[group].forgetWithheldFailure(of: delivery.id)
         guard delivery.precedesNews else { return false }
         var failure = earlier ?? WithheldFailure(integration: delivery.id, since: delivery.startedAt.steady)
         // An attempt that hangs begins a moment after its flush.
-        failure.isGivenUp =
-            !mayRetry || now.steady - failure.since >= flush.timeout - options.limits.reviewDelay
+        let hasLasted = now.steady - failure.since >= flush.timeout - options.limits.reviewDelay
+        // A pager that does not respond is unreachable, and would take no page either. Once it is back, the page
+        // needs the resolution before it.
+        // Scene: `requests that hang cost a pager no incident`
+        let isUnreachable = delivery.integration.opensIncidents && reason == .contextDeadlineExceeded
+        failure.isGivenUp = !mayRetry || hasLasted && !isUnreachable
         tables.groups[group].withheldFailures.append(failure)
         return failure.isGivenUp
     }
@@ -38,7 +44,8 @@ extension Alertmanager {
             receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now)
         (new.hasWaitedForPosition, new.peersMaySendFrom) = (true, old.peersMaySendFrom)
         (new.currentSnapshot, new.interruptedPages) = (old.currentSnapshot, old.interruptedPages)
-        (new.hasSentWithheld, new.followsOutdatedAttempt) = (old.state == .done, true)
+        new.withheldSentAt = old.state == .done ? old.startedAt.steady : nil
+        new.followsOutdatedAttempt = true
         flush.deliveries[i] = new
         advance(&flush, i)
     }
@@ -53,13 +60,18 @@ extension Alertmanager {
         }
         flush.deliveries[i].hasPausedAfterWithheld = true
         let hasClosed = tables.notificationLog[flush.logKey(of: i)]?.firing.isEmpty == true
+        let sentAt = flush.deliveries[i].withheldSentAt
         let pause =
-            (hasClosed ? options.limits.pauseAfterClosing : .zero)
-            + (flush.deliveries[i].hasSentWithheld ? .zero : positionWait)
+            (hasClosed ? options.limits.pauseAfterClosing : .zero) + (sentAt == nil ? positionWait : .zero)
         // A peer's clock may be ahead.
         let sendAt = now.steady + max(.zero, pause - max(.zero, now.wall - flush.deliveries[i].comparedWith))
+        // The page gets as much time as the resolution's last attempt had. Any more would delay the next flush, if
+        // another integration keeps failing.
         // Scene: `a page after a slow resolution has the time of a whole flush`
-        if flush.restartTimeout(at: sendAt) { timers.add(.deadline(flush: flush.number), at: flush.deadline) }
+        // Scene: `retries of a withheld resolution do not delay the next flush`
+        if flush.delayTimeout(by: sendAt - (sentAt ?? now.steady)) {
+            timers.add(.deadline(flush: flush.number), at: flush.deadline)
+        }
         return sendAt > now.steady ? .wait(until: sendAt) : .pass
     }
 }

@@ -106,8 +106,9 @@ struct Flush: Sendable {
     /// The time that its attempts have.
     var timeout: GoDuration { deadline - timeoutStart }
 
-    /// Lets the timeout count from a later moment, and returns whether that has moved the deadline.
-    mutating func restartTimeout(at moment: SteadyTime) -> Bool {
+    /// Lets the timeout begin later, and returns whether that has moved the deadline. Delays do not add up.
+    mutating func delayTimeout(by delay: GoDuration) -> Bool {
+        let moment = startedAt.steady + positionWait + delay
         guard moment > timeoutStart else { return false }
         (deadline, timeoutStart) = (moment + timeout, moment)
         return true

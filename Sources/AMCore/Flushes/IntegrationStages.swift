@@ -24,6 +24,8 @@ extension Alertmanager {
             needsUpdate = false
         case .nothing:
             needsUpdate = false
+            // Scene: `a resolution that a peer has delivered is not given up in the next incident`
+            tables.groups[flush.group].forgetWithheldFailure(of: flush.deliveries[i].id)
             // A failure without a retry, such as a rejected key, is counted already, but is a takeover too.
             if let position = cluster?.position, let previous,
                 let failedAt = tables.groups[flush.group].updateLastSuccess(

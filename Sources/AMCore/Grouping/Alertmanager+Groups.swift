@@ -66,7 +66,12 @@ extension Alertmanager {
             replaceAt.map({ now.steady <= $0 }) ?? true
         {
             tables.groups[index].isOverdue = true
-            if let replaceAt { schedule(index, in: (replaceAt - now.steady) + options.limits.reviewDelay) }
+            if let replaceAt {
+                schedule(index, in: (replaceAt - now.steady) + options.limits.reviewDelay)
+            } else if now.steady < group.firstWaitEnd {
+                // Scene: `a new alert keeps its group_wait while a flush retries another integration`
+                schedule(index, in: group.firstWaitEnd - now.steady)
+            }
         } else if hasWaited {
             beginFlush(index, late: now.steady - group.dueAt)
         } else if onCall.isUrgent(group: index) || tables.labels.texts.isManualPage(group.labels)

@@ -76,10 +76,10 @@ struct Delivery: Sendable {
     var currentSnapshot: [Flush.FlushAlert]?
     /// The alerts that an attempt was paging for when a reload cancelled it.
     var interruptedPages: [Flush.FlushAlert] = []
-    /// Whether its message has the news that a withheld resolution went before, whether it has sent that resolution
-    /// itself, and whether it has waited after it.
+    /// Whether its message has the news that a withheld resolution went before, when the attempt began if it has
+    /// sent that resolution itself, and whether it has waited after it.
     private(set) var followsWithheld = false
-    var hasSentWithheld = false
+    var withheldSentAt: SteadyTime?
     var hasPausedAfterWithheld = false
     /// See `Decision.Message.endedEarly`.
     private(set) var endedEarly: [Int] = []

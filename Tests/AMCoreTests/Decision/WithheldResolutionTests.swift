@@ -191,6 +191,19 @@ struct WithheldResolutionTests {
         #expect(scene.pages(until: 1_000).contains("460 backup -B all alerts resolved"))
     }
 
+    /// `B` begins another escalation, so `backup` only waits for the end of `A`.
+    @Test func `a step's incident closes with the team's, so that the next step pages`() {
+        var scene = Self.paged(.onCall(steps: [.to("backup", after: 50)]))
+        scene.fire("B", at: 400)
+        scene.resolve("B", at: 420)
+        scene.fire("A", at: 700)
+        #expect(
+            scene.pages(until: 800).filter { $0.contains("backup") } == [
+                "60 backup +A not acknowledged", "401 backup -A all alerts resolved",
+                "760 backup +A not acknowledged",
+            ])
+    }
+
     @Test func `a muted route does not make the other route's step page for a return`() {
         var settings = Settings.onCall(steps: [.to("backup", after: 100)])
         var (muted, active) = (settings.route, settings.route)

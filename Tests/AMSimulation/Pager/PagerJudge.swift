@@ -148,9 +148,9 @@ struct PagerJudge {
     }
 
     private func lostPages() -> [Finding] {
-        var (found, pages, closedAt) = ([Finding](), ourIncidents.map(\.page), Double?.none)
+        var (found, pages, closing) = ([Finding](), ourIncidents.map(\.page), PagerMessage?.none)
         for incident in Incident.all(in: baseline) {
-            defer { closedAt = incident.resolve?.at }
+            defer { closing = incident.resolve }
             let due = spells.filter { isDue($0, in: incident.page) }
             let terms = due.map { self.terms(of: $0, after: incident.page) }
             guard let deadline = terms.map(\.deadline).min() else { continue }
@@ -162,12 +162,37 @@ struct PagerJudge {
                 continue
             }
             var excuse = terms.allSatisfy { $0.excuse != nil } ? terms[0].excuse : nil
-            if excuse == nil, let closedAt, pausesBriefly(in: closedAt - Self.slack...closedAt) {
-                excuse = .shorterThanFlush
+            if excuse == nil, hasPagedEarlier(for: due, at: incident.page.at, unmatched: pages) {
+                excuse = .sameAlertReturns
+            }
+            if excuse == nil, let closing {
+                // Only if it expired under a mute. Otherwise the defaults must close the incident too.
+                let forgotten = forgottenSpells(in: closing)
+                if pausesBriefly(in: closing.at - Self.slack...closing.at) {
+                    excuse = .shorterThanFlush
+                } else if forgotten.count == closing.resolved.count,
+                    !forgotten.contains(where: { truth.isHeard($0, at: $0.end - 0.1) })
+                {
+                    excuse = .forgottenByAlertmanager
+                }
             }
             found.append(finding(.pageLost, incident.page.at, due, excuse))
         }
         return found
+    }
+
+    /// Whether a return has brought a step forward. Its receiver then has an incident that the baseline never opened,
+    /// and has heard in it of the failures that the baseline pages for later.
+    private func hasPagedEarlier(for due: [Spell], at moment: Double, unmatched: [PagerMessage]) -> Bool {
+        guard channel.receiver == "backup",
+            let page = ourIncidents.first(where: { $0.isOpen(at: moment) })?.page,
+            unmatched.contains(where: { $0.at == page.at }),
+            !Incident.all(in: baseline).contains(where: { $0.isOpen(at: page.at + Self.flush) }),
+            spells.contains(where: { $0.pausedAt != nil && isDue($0, in: page) })
+        else { return false }
+        return due.allSatisfy { spell in
+            ours.contains { page.at <= $0.at && $0.at < moment - Self.flush && isDue(spell, in: $0) }
+        }
     }
 
     private func downgrade(_ message: PagerMessage, _ expected: PagerMessage, _ due: [Spell]) -> [Finding] {
@@ -199,6 +224,14 @@ struct PagerJudge {
             && truth.scene.mutes.contains {
                 $0.isAcknowledgement && $0.span.lowerBound <= message.at && $0.matches(alert)
             }
+    }
+
+    /// The resolved alerts of a message that a restarted Alertmanager has forgotten. The baseline waits for them.
+    private func forgottenSpells(in message: PagerMessage) -> [Spell] {
+        spells.filter { spell in
+            spell.expires && spell.end < message.at && message.resolved.contains(spell.alert)
+                && truth.scene.serverStops.contains { (spell.end - 240..<spell.end).overlaps($0) }
+        }
     }
 
     private func wrongClosings() -> [Finding] {
@@ -234,11 +267,7 @@ struct PagerJudge {
                 // A step's receiver waits only for the alerts that it was paged for.
                 return isListed || channel.receiver != "backup" && (isHeard || spell.origin > last.at)
             }
-            // After a restart, the baseline still waits for an alert that Alertmanager has forgotten.
-            let isForgotten = spells.contains { spell in
-                spell.expires && spell.end < resolve.at && resolve.resolved.contains(spell.alert)
-                    && truth.scene.serverStops.contains { (spell.end - 240..<spell.end).overlaps($0) }
-            }
+            let isForgotten = !forgottenSpells(in: resolve).isEmpty
             guard !firing.isEmpty else { continue }
             let isHidden = resolve.resolved.contains { isHiddenInBaseline($0, resolve) }
             let excuse: PagerRow? =

@@ -35,13 +35,14 @@ package struct PagerRun: Sendable {
         let ours = PagerPlayer.play(truth.scene, isBaseline: false)
         let baseline = PagerPlayer.play(truth.scene, isBaseline: true)
         var findings = PagerJudge.findings(truth, ours: ours, baseline: baseline)
+        var unpaused: [PagerMessage] = []
         if findings.contains(where: { $0.excuse == nil }),
             truth.spells.contains(where: { $0.pausedAt != nil })
         {
             // The first excuse also covers what the baseline does only because an alert has paused.
             let steady = truth.withoutPauses
-            let remaining = PagerJudge.findings(
-                PagerTruth(steady), ours: ours, baseline: PagerPlayer.play(steady, isBaseline: true))
+            unpaused = PagerPlayer.play(steady, isBaseline: true)
+            let remaining = PagerJudge.findings(PagerTruth(steady), ours: ours, baseline: unpaused)
             for (i, finding) in findings.enumerated() where finding.excuse == nil {
                 if !remaining.contains(where: { $0.excuse == nil && finding.isAbout(sameAs: $0) }) {
                     findings[i].excuse = .sameAlertReturns
@@ -58,7 +59,7 @@ package struct PagerRun: Sendable {
         }
         (counts[.pages], counts[.falseResolved]) = Self.incidents(in: ours, truth)
         (counts[.baselinePages], counts[.baselineFalseResolved]) = Self.incidents(in: baseline, truth)
-        if isTraced { trace = Self.timeline(truth, ["ours": ours, "base": baseline]) }
+        if isTraced { trace = Self.timeline(truth, ["ours": ours, "base": baseline, "unpaused": unpaused]) }
     }
 
     /// The number of incidents, and of those that were closed for an expired alert whose problem lasted.

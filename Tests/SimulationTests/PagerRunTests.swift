@@ -1,0 +1,10 @@
+import AMSimulation
+import Testing
+
+struct PagerRunTests {
+    /// Each of these scenes is the only one in thousands that needs a rule of the engine or of the judge.
+    @Test(arguments: [200_460, 202_349, 203_150, 203_579, 205_008, 205_165, 211_506] as [UInt64])
+    func `a rare scene has no fault`(seed: UInt64) {
+        #expect(PagerRun(seed: seed).faults == [])
+    }
+}
