@@ -92,6 +92,8 @@ struct ClusterAdmission: Sendable {
             "Anybody who reaches the cluster port can read and change alerts and silences, although "
             + "\(lock.text). Use mutual TLS: set --cluster.tls-config, with client_ca_file and client_auth_type: "
             + "RequireAndVerifyClientCert"
+            + (rejection(despite: lock) == nil
+                ? "" : ". Otherwise this node pages alone after a restart, and a new node does not start")
         log(LogLine(.warn, message, component: "cluster", [LogField("address", options.listenAddress)]))
     }
 }

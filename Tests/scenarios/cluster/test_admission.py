@@ -115,6 +115,7 @@ def test_a_node_without_credentials_learns_and_changes_nothing(machine, amserver
     server.start("--cluster.tls-config=")
     eventually("the empty flag admits it", lambda: server.knows(stranger) and stranger.knows(server))
     assert "Anybody who reaches the cluster port" in machine.log("Private")
+    assert "a new node does not start" not in machine.log("Private")
 
 
 @pytest.mark.parametrize("policy", ["RequireAndVerifyClientCert", "VerifyClientCertIfGiven"])
@@ -147,6 +148,7 @@ def test_a_password_that_is_added_later_splits_no_cluster(machine, amserver):
         node.require("password")
         node.get("status")
         eventually("the warning", lambda node=node: "Anybody who reaches" in machine.log(node.name))
+        assert "a new node does not start" in machine.log(node.name)
     first.http.post(
         first.url + "/api/v2/alerts", json=[{"labels": {"alertname": "Later"}}]
     ).raise_for_status()
