@@ -50,12 +50,12 @@ final class QueuedRequest {
     final class ParsedURL {
         let url: TargetURL
         let origin: String
-        let requested: String
+        /// Built only for a transfer. Pushover's URL holds the whole message, and thousands may wait in a storm.
+        private(set) lazy var requested: String = url.requested
 
         init(_ url: TargetURL) {
             self.url = url
             origin = url.origin
-            requested = url.requested
         }
     }
 
