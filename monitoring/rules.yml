@@ -347,7 +347,7 @@ groups:
         expr: amserver_safe_start == 1
         labels: {severity: critical}
         annotations:
-          summary: The server has started without its alerts
+          summary: The server has started without most of its alerts
           description: >-
             Several starts of {{ $labels.instance }} did not last. Check its memory limit, and look for a
             storm of alerts.
