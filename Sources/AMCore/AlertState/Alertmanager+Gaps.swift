@@ -177,7 +177,7 @@ extension Tables {
                     return false
                 }
                 // An alert that was muted stays open in the entry that has closed its incident.
-                return entry.timestamp > expiredAt
+                return entry.timestamp >= expiredAt
                     && !(entry.isIncidentOpen && entry.openAlerts.contains(hash(of: slot)))
             }
         }

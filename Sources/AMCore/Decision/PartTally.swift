@@ -141,7 +141,9 @@ struct PartTally {
         if !isFormer, let reason = hasPaging ? eventReason ?? pageReason : resolvedReason { return reason }
         if closesOpen, !leavesOpen, resolvesOpen || !omitsExpired {
             if !hasListed { return .allAlertsResolved }
-            if rules.integration.sendResolved { return .someAlertsResolved }
+            // If the incident is closed, this message would open one for an acknowledged alert.
+            let wouldPage = rules.integration.opensIncidents && knowledge.entry?.isIncidentOpen == false
+            if rules.integration.sendResolved, !wouldPage { return .someAlertsResolved }
         }
         if rules.integration.notifyAcknowledged {
             if knowsLiftedAcknowledgement { return .noLongerMuted }

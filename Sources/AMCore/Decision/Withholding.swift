@@ -2,12 +2,12 @@ internal import AMText
 
 /// Applies the resolve grace to one decision. The grace changes only *when* an expiry is reported:
 ///
-/// 1. While expiries and the returns of the same alerts are the only news, an expired alert counts as firing.
-///    `Flush.withholdExpiries` records what Alertmanager would have sent.
+/// 1. While expiries and the returns of the same alerts are the only news, an expired alert counts as firing, but
+///    is in no page. `Flush.withholdExpiries` records what Alertmanager would have sent.
 /// 2. With any other news, at the end of a grace, and before a time interval mutes the route, it counts as
 ///    resolved, as in Alertmanager.
-/// 3. If Alertmanager would have reported it at an earlier flush, that report goes before a new alert's, in a
-///    message of its own. Otherwise the new alert would join the open incident, and page nobody.
+/// 3. If Alertmanager would have reported it at an earlier flush, that report goes before a page, in a message of
+///    its own. Otherwise a new alert would join the open incident, and page nobody.
 struct Withholding {
     private var knowledge: ReceiverKnowledge
     private let alerts: [AlertFacts]
@@ -33,31 +33,43 @@ struct Withholding {
     }
 
     private var message: Decision.Message? {
+        // A former receiver gets no new alerts. If it kept its incident for longer than the route's own receiver, the
+        // step of the next failure would join it.
+        // Scene: `a step's incident closes with the team's, so that the next step pages`
+        if rules.followsEarlyReport { return report(withReturned: closes, omitsNew: true, omitsEnds: false) }
         let waiting = PartTally(knowledge, alerts.map(whileWaiting), rules)
         // After a restart of the server, another alert's end says nothing about one whose updates were missed. Only a
         // page needs the incident closed.
         // Scene: `an alert that expired during a restart of the server holds no incident open`
         let hasEnd = waiting.hasNewResolved && !alerts.contains { $0.isInRestartWait && isUnreported($0) }
-        // A former receiver gets no new alerts. If it kept its incident for longer than the route's own receiver, the
-        // step of the next failure would join it.
-        // Scene: `a step's incident closes with the team's, so that the next step pages`
-        let hasNewAlert = waiting.hasNewAlert || rules.followsEarlyReport
-        guard hasNewAlert || hasEnd || isOver else { return waiting.message }
-        let closes = withheld.closesIncident && !isReopened
-        if hasNewAlert, rules.integration.sendResolved, rules.sendsWithheldFirst,
+        let other = waiting.message
+        guard waiting.hasNewAlert || hasEnd || isOver else { return other.map(withoutUnreported) }
+        if other?.hasPagingAlert == true, rules.integration.sendResolved, rules.sendsWithheldFirst,
             alerts.contains(where: {
                 isUnreported($0) && !isFresh($0) || closes && hasReturned($0)
             })
         {
             guard var first = report(withReturned: closes, omitsNew: true, omitsEnds: true) else {
-                return waiting.message
+                return other
             }
             first.entry.precedesPage = true
             return first
         }
         // An alert that was acknowledged before its first notification must not keep the old incident open.
         // Scene: `an acknowledged new alert does not join a withheld resolution`
-        return report(withReturned: false, omitsNew: closes && !hasNewAlert, omitsEnds: false)
+        return report(withReturned: false, omitsNew: closes && !waiting.hasNewAlert, omitsEnds: false)
+    }
+
+    /// Whether the report closes the incident.
+    private var closes: Bool { withheld.closesIncident && !isReopened }
+
+    /// Leaves expired alerts out of a repeat, as Alertmanager would. An expired warning would otherwise lower the
+    /// priority of a critical page. The log entry still lists them, so their return is no news.
+    /// Scene: `a repeat ends no grace`
+    private func withoutUnreported(_ message: Decision.Message) -> Decision.Message {
+        var message = message
+        if message.hasPagingAlert { message.positions.removeAll { isUnreported(alerts[$0]) } }
+        return message
     }
 
     /// Whether an alert has returned no later than the new ones began. They then join its incident, as they would

@@ -161,13 +161,12 @@ struct ResolveGraceTests {
         #expect(scene.pages(until: 400, after: 0) == [])
     }
 
-    @Test func `an alert that was in its grace at a gap is resolved although a later message has listed it`()
-    {
+    @Test func `an alert that was in its grace at a gap is resolved although a later entry has listed it`() {
         var scene = Self.paged(.onCall(repeatAfter: 350), grace: 300)
         scene.fire("B", at: 20)
         scene.advance(to: 300)
         scene.standStill(for: 100)
-        #expect(scene.attempts(until: 1_700).suffix(2) == ["1300 +A+B", "1600 -A+B"])
+        #expect(scene.attempts(until: 1_700).suffix(2) == ["1300 +B", "1600 -A+B"])
     }
 
     @Test(.long, arguments: [[], [0], [1, 2], [0, 1, 2]], [false, true])

@@ -69,7 +69,7 @@ struct WithheldResolutionTests {
     @Test func `a repeat ends no grace`() {
         var scene = Self.paged(.onCall(repeatAfter: 450), with: "B")
         scene.fire("A", at: 700)
-        #expect(scene.pages(until: 900) == ["510 team +A+B repeat interval elapsed"])
+        #expect(scene.pages(until: 900) == ["510 team +B repeat interval elapsed"])
     }
 
     @Test func `a new alert pages although the expired one returns before the flush`() {

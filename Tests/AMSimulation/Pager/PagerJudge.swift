@@ -91,7 +91,9 @@ struct PagerJudge {
         let isFirst = !spells.contains { $0.begin < spell.begin && spell.begin <= $0.end + Self.flush }
         let isOnTimer = !isFirst || message.at > spell.begin + PagerScene.groupWait + Self.slack
         let latest = message.at <= due.lowerBound + PagerScene.flush ? due.lowerBound : message.at
-        let deadline = isOnTimer ? latest + Self.flush : message.at + Self.slack
+        // After a restart, the baseline may have a timer running for an alert that Alertmanager has forgotten.
+        let waitEnd = max(message.at, spell.begin + PagerScene.groupWait)
+        let deadline = isOnTimer ? latest + Self.flush : waitEnd + Self.slack
         if spell.pausedAt != nil {
             let last = ours.last { $0.at < spell.begin && ($0.firing + $0.resolved).contains(spell.alert) }
             let isKnown =
