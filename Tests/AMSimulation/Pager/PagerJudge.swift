@@ -130,7 +130,8 @@ struct PagerJudge {
                 return [finding(.notNamed, first.at, [spell], .cutByMaxAlerts)]
             }
             // An earlier message may have listed it as acknowledged, or beside a resolution that went first.
-            let counterpart = naming.last { abs($0.at - first.at) <= Self.slack } ?? named
+            let near = naming.filter { abs($0.at - first.at) <= Self.slack }
+            let counterpart = near.first(where: \.isCritical) ?? near.last ?? named
             return excuse == .sameAlertReturns ? [] : downgrade(counterpart, first, [spell])
         }
     }
@@ -215,11 +216,11 @@ struct PagerJudge {
         return [finding(.lowerPriority, expected.at, due, excuse)]
     }
 
-    /// Whether a message lists a posted end that is not muted, as Alertmanager would, and an acknowledgement may keep
-    /// it out of the baseline's. Prometheus repeats an end for 15 minutes.
+    /// Whether a message lists an end that is not muted, as Alertmanager would, and an acknowledgement may keep
+    /// it out of the baseline's. Prometheus repeats a posted end for 15 minutes.
     private func isHiddenInBaseline(_ alert: PagerScene.Alert, _ message: PagerMessage) -> Bool {
-        guard var spell = spells.last(where: { $0.alert == alert && $0.begin <= message.at }), !spell.expires,
-            message.resolved.contains(alert), message.at <= spell.end + 900 + Self.flush
+        guard var spell = spells.last(where: { $0.alert == alert && $0.begin <= message.at }),
+            message.resolved.contains(alert), message.at <= spell.end + (spell.expires ? 0 : 900) + Self.flush
         else { return false }
         spell.end = .infinity
         return truth.isHeard(spell, at: message.at, by: message.receiver)
