@@ -56,6 +56,10 @@ struct PartTally {
             mutedEnds.append(parts.count)
             return parts.append(.omitted)
         }
+        // Scene: `another alert's end goes with the withheld resolution, and not with the page`
+        if known == .resolved, standing?.isResolved == true, knowledge.entry?.precedesPage == true {
+            return parts.append(.omitted)
+        }
         let part = AlertPart(
             known, standing, alert.mute,
             onlyIfOpen: isFormer || alert.standing.isResolved && alert.endsQuietly,

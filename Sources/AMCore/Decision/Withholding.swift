@@ -49,7 +49,10 @@ struct Withholding {
                 isUnreported($0) && !isFresh($0) || closes && hasReturned($0)
             })
         {
-            guard var first = report(withReturned: closes, omitsNew: true, omitsEnds: true) else {
+            // Other ends stay out of a new alert's page, whose priority they could lower. Without a new alert, they are
+            // the reason for the second message.
+            guard var first = report(withReturned: closes, omitsNew: true, omitsEnds: !waiting.hasNewAlert)
+            else {
                 return other
             }
             first.entry.precedesPage = true

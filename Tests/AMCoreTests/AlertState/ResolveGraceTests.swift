@@ -293,7 +293,7 @@ struct ResolveGraceTests {
         scene.advance(to: 62)
         scene.post(["alertname": "A", "i": "late"], until: 9_000)
         scene.advance(to: 70)
-        let alerts = scene.notifications.last?.notification.alerts ?? []
+        let alerts = scene.notifications.filter { $0.at >= 60 }.flatMap(\.notification.alerts)
         #expect(alerts.count { !$0.isResolved } == 10 && alerts.count { $0.isResolved } == 10)
         #expect(scene.value.view().counters.alertLimit.refused == 11)
     }

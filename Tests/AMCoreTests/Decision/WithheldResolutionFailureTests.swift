@@ -49,6 +49,42 @@ struct WithheldResolutionFailureTests {
         #expect(scene.attempts(until: 515).last?.hasSuffix("-A+B") == true)
     }
 
+    /// `B` lasts, so the resolution waits for the regular flush at 410.
+    @Test func `a webhook that hangs on the resolution gets the new alert after one flush`() {
+        var scene = Self.paged(.onCall())
+        scene.fire("B", at: 50)
+        scene.respond = { $0.names == "-A+B" ? nil : .delivered(keep: nil) }
+        scene.fire("C", at: 400)
+        #expect(scene.attempts(until: 700).suffix(2) == ["410 -A+B", "510 -A+B+C"])
+    }
+
+    @Test func `a resolution that one integration rejects still goes first to another`() {
+        var scene = Self.paged(Self.withChat(wait: 10))
+        scene.respond = {
+            $0.integration.kind == "slack"
+                ? .failed(text: "400", retry: false, reason: .other) : Self.unavailable
+        }
+        scene.fire("B", at: 400)
+        scene.advance(to: 405)
+        scene.respond = {
+            $0.integration.kind == "slack" ? nil : .delivered(keep: nil)
+        }
+        #expect(scene.attempts(until: 450).suffix(2).map { $0.split(separator: " ")[1] } == ["-A", "+B"])
+    }
+
+    /// The server stops before the first flush, and the service is down for longer than the resend window.
+    @Test func `an owed page outlasts an outage of the service`() {
+        var scene = EngineScene.behindPrometheus(.onCall(), options: .withGrace(1_200))
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 5)
+        scene.respond = { _ in Self.unavailable }
+        scene.restart(after: 300)
+        scene.advance(to: 700)
+        scene.respond = { _ in .delivered(keep: nil) }
+        scene.advance(to: 900)
+        #expect(scene.notifications.filter { $0.at > 700 }.map(\.notification.names) == ["+A"])
+    }
+
     /// The flush at 1,530 reports the end of the grace, and retries the chat until 1,630.
     @Test func `a new alert keeps its group_wait while a flush retries another integration`() {
         var scene = Self.paged(Self.withChat(wait: 30))
@@ -77,6 +113,19 @@ struct WithheldResolutionFailureTests {
         scene.post(["alertname": "C"], until: 9_000, to: [0, 1])
         scene.run(to: 1_000)
         #expect(scene.notifications.filter { $0.at > 900 }.map(\.notification.names) == ["-B", "+C"])
+    }
+
+    @Test(.long) func `a cluster reports another alert's end once`() {
+        var scene = ClusterScene(.onCall(), count: 3) { $1.cluster?.sharesAlerts = true }
+        scene.generatorURL = .prometheusURL
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 100, to: [0, 1, 2])
+        scene.post(["alertname": "B"], until: 9_000, to: [0, 1, 2])
+        scene.run(to: 300)
+        scene.post(["alertname": "B"], from: 20, until: 300, to: [0, 1, 2])
+        scene.post(["alertname": "C"], until: 9_000, to: [0, 1, 2])
+        scene.run(to: 600)
+        #expect(scene.notifications.map(\.notification.names) == ["+A+B", "-A-B", "+C"])
     }
 
     /// The first node is away from 200 to 600. The new alert comes in its resend window, or after it.

@@ -158,9 +158,16 @@ struct WithheldResolutionTests {
         #expect(scene.pages(until: 3_000) == ["1510 team +B+C new alerts added"])
     }
 
-    @Test func `the night route closes its incident before the day route takes over`() {
-        var settings = Settings.onCall(route: { $0.muteTimeIntervals = ["day"] })
-        settings.timeIntervals = [.fromMinute(10, named: "day")]
+    @Test(arguments: [true, false])
+    func `the night route closes its incident before the day route takes over`(isMutedByDay: Bool) {
+        var settings = Settings.onCall(route: {
+            if isMutedByDay { $0.muteTimeIntervals = ["day"] } else { $0.activeTimeIntervals = ["night"] }
+        })
+        var night = TimeInterval()
+        night.times = [.init(begin: 0, end: 8 * 60 + 10)]
+        settings.timeIntervals = [
+            .fromMinute(10, named: "day"), NamedTimeInterval(name: "night", elements: [night]),
+        ]
         var scene = Self.paged(settings)
         #expect(scene.pages(until: 3_000) == ["510 team -A all alerts resolved"])
     }
@@ -174,6 +181,31 @@ struct WithheldResolutionTests {
         #expect(
             scene.pages(until: 3_000)
                 == (hasNews ? Self.closeAndPage + ["510 team +A+B new alerts added"] : []))
+    }
+
+    @Test func `an acknowledgement outlasts a repeat during the grace`() {
+        var scene = Self.paged(.onCall(repeatAfter: 450), with: "B")
+        scene.acknowledge("A", 20...9_000)
+        scene.fire("A", at: 600)
+        #expect(scene.pages(until: 900) == ["510 team +B repeat interval elapsed"])
+    }
+
+    @Test func `another alert's end goes with the withheld resolution, and not with the page`() {
+        var scene = Self.paged(with: "B")
+        scene.resolve("B", at: 390)
+        scene.fire("C", at: 400)
+        #expect(scene.attempts(until: 600) == ["10 +A+B", "410 -A-B", "412 +C"])
+    }
+
+    @Test(arguments: [true, false])
+    func `a muted end closes a pager's incident unless that is turned off`(isOn: Bool) {
+        var scene = EngineScene(
+            .onCall(
+                steps: [.to("backup", after: 9_000)],
+                integration: { ($0.opensIncidents, $0.notifyResolvedWhenMuted) = (true, isOn) }), firing: "A")
+        scene.set(SilenceDraft("A", 50...9_000), at: 50)
+        scene.resolve("A", at: 100)
+        #expect(scene.pages(until: 600) == (isOn ? ["110 team -A all alerts resolved"] : []))
     }
 
     @Test func `an expired alert does not stop the steps for its successor`() {
