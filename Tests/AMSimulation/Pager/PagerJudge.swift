@@ -48,6 +48,8 @@ struct PagerJudge {
     private let channel: PagerMessage.Channel
     private let ours: [PagerMessage]
     private let baseline: [PagerMessage]
+    /// Our messages to the team's pager about the same group.
+    private let team: [PagerMessage]
     private let spells: [Spell]
     private let ourIncidents: [Incident]
 
@@ -67,6 +69,7 @@ struct PagerJudge {
         (self.ours, self.baseline) = (
             ours.filter { $0.channel == channel }, baseline.filter { $0.channel == channel }
         )
+        team = ours.filter { $0.channel == .init(kind: "pager", receiver: "", group: channel.group) }
         spells = truth.spells.filter { channel.group.isEmpty || $0.alert.rule == channel.group }
         ourIncidents = Incident.all(in: self.ours)
     }
@@ -121,6 +124,7 @@ struct PagerJudge {
             }
             guard let named = naming.first else {
                 if excuse == nil, isHiddenByPhase(spell, until: first.at) { excuse = .shorterThanFlush }
+                if excuse == nil, stepFollowsReturn(at: first.at) { excuse = .sameAlertReturns }
                 return [finding(.notNamed, first.at, [spell], excuse)]
             }
             func shows(_ message: PagerMessage) -> Bool {
@@ -165,8 +169,9 @@ struct PagerJudge {
                 continue
             }
             var excuse = terms.allSatisfy { $0.excuse != nil } ? terms[0].excuse : nil
-            if excuse == nil, hasPagedEarlier(for: due, at: incident.page.at, unmatched: pages) {
-                excuse = .sameAlertReturns
+            if excuse == nil, stepFollowsReturn(at: incident.page.at) { excuse = .sameAlertReturns }
+            if excuse == nil, hasPagedBriefState(of: due, among: pages, before: incident.page.at) {
+                excuse = .shorterThanFlush
             }
             if excuse == nil, let closing {
                 // Only if it expired under a mute. Otherwise the defaults must close the incident too.
@@ -184,17 +189,39 @@ struct PagerJudge {
         return found
     }
 
-    /// Whether a return has brought a step forward. Its receiver then has an incident that the baseline never opened,
-    /// and has heard in it of the failures that the baseline pages for later.
-    private func hasPagedEarlier(for due: [Spell], at moment: Double, unmatched: [PagerMessage]) -> Bool {
-        guard channel.receiver == "backup",
-            let page = ourIncidents.first(where: { $0.isOpen(at: moment) })?.page,
-            unmatched.contains(where: { $0.at == page.at }),
-            !Incident.all(in: baseline).contains(where: { $0.isOpen(at: page.at + Self.flush) }),
-            spells.contains(where: { $0.pausedAt != nil && isDue($0, in: page) })
-        else { return false }
-        return due.allSatisfy { spell in
-            ours.contains { page.at <= $0.at && $0.at < moment - Self.flush && isDue(spell, in: $0) }
+    /// Whether we have paged for the same failures earlier, in a moment that the baseline's timer has missed.
+    private func hasPagedBriefState(of due: [Spell], among pages: [PagerMessage], before moment: Double)
+        -> Bool
+    {
+        pages.contains { page in
+            page.at < moment
+                && due.allSatisfy { spell in
+                    isDue(spell, in: page)
+                        && truth.holdsBriefly(in: page.at...page.at) { truth.isDue(spell, at: $0) }
+                }
+        }
+    }
+
+    /// Whether a step differs because an alert has returned within its grace, before the team was told of its end. Its
+    /// escalation and acknowledgement then go on, while the baseline begins anew. That never excuses an incident which
+    /// is open although none of its alerts has lasted.
+    private func stepFollowsReturn(at moment: Double) -> Bool {
+        guard channel.receiver == "backup" else { return false }
+        let open = ourIncidents.first { $0.page.at < moment - Self.slack && $0.isOpen(at: moment) }
+        let since = min(open?.page.at ?? moment, moment - PagerScene.stepDelay) - Self.flush
+        let hasReturn = spells.contains { spell in
+            guard let pausedAt = spell.pausedAt, since <= spell.begin, spell.begin <= moment else {
+                return false
+            }
+            return !team.contains {
+                pausedAt <= $0.at && $0.at <= spell.begin && $0.resolved.contains(spell.alert)
+            }
+        }
+        guard hasReturn, open != nil, let last = ours.last(where: { $0.at < moment - Self.slack }) else {
+            return hasReturn
+        }
+        return spells.contains {
+            last.firing.contains($0.alert) && $0.origin <= last.at && $0.fires(at: moment)
         }
     }
 
