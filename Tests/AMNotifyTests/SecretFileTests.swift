@@ -50,6 +50,8 @@ import Testing
             #expect(end.sent.isEmpty, "\(kind) \(entry)")
             #expect(
                 "\(end.outcome)".contains("read \(path): the file has a NUL byte"), "\(kind): \(end.outcome)")
+            // Telegram retries every failure, as in Alertmanager.
+            #expect(end.outcome.hasPrefix(kind == "telegram" ? "retry" : "failed"), "\(kind): \(end.outcome)")
         }
     }
 

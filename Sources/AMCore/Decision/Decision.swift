@@ -168,7 +168,9 @@ enum Decision: Sendable {
         // Wait if an alert was resolved before the shutdown, because it may have fired again while the node
         // was down.
         // Scene: `a resolution from before the stop waits until its sender could contradict it`
-        return alerts.contains { $0.isStoredResolution && knowledge[$0.hash].isOpen }
+        // An expired alert is no such case, because Alertmanager has reported it long before.
+        // Scene: `the night route closes its incident just after a restart too`
+        return alerts.contains { $0.isStoredResolution && $0.expiredAt == nil && knowledge[$0.hash].isOpen }
             || !missingAlerts(knowledge, alerts, rules).isEmpty
     }
 

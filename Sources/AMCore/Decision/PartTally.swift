@@ -48,8 +48,11 @@ struct PartTally {
         let known = isUnseen ? .firing : knowledge[alert.hash]
         let standing = alert.standing.trusted(known, knowledge, awaitsSenders: rules.awaitsSenders)
         if closesIncidentWhenMuted, standing?.isResolved == true,
-            // The second case is an end that the group keeps for another integration.
-            alert.mute == .muted || alert.isKept && known == .stillOpen && rules.role == .own
+            // The second case is an acknowledged alert of which the receiver never heard, and which may have held the
+            // incident. The third is an end that the group keeps for another integration.
+            // Scene: `an incident closes when the acknowledged alert that held it ends`
+            alert.mute == .muted || alert.endsQuietly && !known.isOpen
+                || alert.isKept && known == .stillOpen && rules.role == .own
         {
             // In a page, it would empty `.CommonLabels`, from which templates take the priority.
             // Scene: `an end while muted is in no page`

@@ -183,6 +183,29 @@ struct WithheldResolutionTests {
                 == (hasNews ? Self.closeAndPage + ["510 team +A+B new alerts added"] : []))
     }
 
+    @Test func `the night route closes its incident just after a restart too`() {
+        var settings = Settings.onCall(route: { $0.muteTimeIntervals = ["day"] })
+        settings.timeIntervals = [.fromMinute(10, named: "day")]
+        var scene = Self.paged(settings)
+        scene.advance(to: 495)
+        scene.restart(.withGrace(1_200))
+        scene.advance(to: 600)
+        #expect(scene.notifications.map(\.notification.names) == ["+A", "-A"])
+    }
+
+    /// `B` holds the incident when `A` ends under its silence.
+    @Test func `an incident closes when the acknowledged alert that held it ends`() {
+        var scene = EngineScene(
+            .onCall(integration: { ($0.opensIncidents, $0.notifyResolvedWhenMuted) = (true, true) }),
+            firing: "A")
+        scene.set(SilenceDraft("A|B", 20...250), at: 20)
+        scene.fire("B", at: 30)
+        scene.acknowledge("B", 40...9_000)
+        scene.resolve("A", at: 50)
+        scene.resolve("B", at: 400)
+        #expect(scene.pages(until: 900).map { $0.suffix(22) } == ["-B all alerts resolved"])
+    }
+
     @Test func `an acknowledgement outlasts a repeat during the grace`() {
         var scene = Self.paged(.onCall(repeatAfter: 450), with: "B")
         scene.acknowledge("A", 20...9_000)
