@@ -44,14 +44,17 @@ struct Withholding {
         let hasEnd = waiting.hasNewResolved && !alerts.contains { $0.isInRestartWait && isUnreported($0) }
         let other = waiting.message
         guard waiting.hasNewAlert || hasEnd || isOver else { return other.map(withoutUnreported) }
+        // An alert that is back loses its incident only to a new alert.
+        // Scene: `another alert's end does not close the incident of an alert that is back`
+        let reopens = closes && waiting.hasNewAlert
         if other?.hasPagingAlert == true, rules.integration.sendResolved, rules.sendsWithheldFirst,
             alerts.contains(where: {
-                isUnreported($0) && !isFresh($0) || closes && hasReturned($0)
+                isUnreported($0) && !isFresh($0) || reopens && hasReturned($0)
             })
         {
             // Other ends stay out of a new alert's page, whose priority they could lower. Without a new alert, they are
             // the reason for the second message.
-            guard var first = report(withReturned: closes, omitsNew: true, omitsEnds: !waiting.hasNewAlert)
+            guard var first = report(withReturned: reopens, omitsNew: true, omitsEnds: !waiting.hasNewAlert)
             else {
                 return other
             }

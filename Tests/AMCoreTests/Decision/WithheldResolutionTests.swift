@@ -206,6 +206,18 @@ struct WithheldResolutionTests {
         #expect(scene.pages(until: 900).map { $0.suffix(22) } == ["-B all alerts resolved"])
     }
 
+    /// The restart forgets when `A` returned.
+    @Test func `another alert's end does not close the incident of an alert that is back`() {
+        var scene = Self.paged()
+        scene.post(["alertname": "B"], until: 240)
+        scene.advance(to: 400)
+        scene.fire("A", at: 400)
+        scene.resolve("B", at: 400)
+        scene.restart(.withGrace(1_200))
+        scene.advance(to: 900)
+        #expect(scene.notifications.filter { $0.at >= 400 }.map(\.notification.names) == ["+A-B"])
+    }
+
     @Test func `an acknowledgement outlasts a repeat during the grace`() {
         var scene = Self.paged(.onCall(repeatAfter: 450), with: "B")
         scene.acknowledge("A", 20...9_000)
