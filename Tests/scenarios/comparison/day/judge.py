@@ -29,7 +29,7 @@ from scenarios.comparison.day.truth import Truth
 # is resolved by both programs. AMServer resolves that of LONG_RULE when its wait for the sender is over.
 # No grace helps a single node that has lost its volume: it closes a group without knowing all its alerts.
 # A program that has resolved the alert falsely before has none in that row.
-# The grace withholds the resolution after a lone restart only until the group has other news.
+# The grace withholds the resolution after a restart of Prometheus only until the group has other news.
 LONE_RESTART = "false resolved: lone restart"
 LONG_FOR = "false resolved: long for"
 LOST_VOLUME = "false resolved: lost volume"
@@ -143,9 +143,9 @@ class Judge:
             wait = self.diary.resolve_grace if is_lone else RESTART_WAIT
             if at > expiry.restart.at + OPERATIONS[expiry.restart.name] + wait:
                 return LONG_FOR
-        if not is_lone:
-            return OTHER_CAUSE
-        return WITH_NEWS if self.has_other_news(message) else LONE_RESTART
+        if self.has_other_news(message):
+            return WITH_NEWS
+        return LONE_RESTART if is_lone else OTHER_CAUSE
 
     def has_other_news(self, message: Message) -> bool:
         """Whether a message ends a grace: it has the end of an alert that is in none, or it or the message

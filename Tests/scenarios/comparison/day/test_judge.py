@@ -140,12 +140,11 @@ class TestFalseResolved:
             ("prometheus", 1200, 920, WITH_NEWS),
             ("prometheus", 1200, 1200, LONE_RESTART),
             ("prometheus", 0, 920, LONE_RESTART),
-            ("joint", 1200, 920, OTHER_CAUSE),
+            ("joint", 1200, 920, WITH_NEWS),
+            ("joint", 1200, 1200, OTHER_CAUSE),
         ],
     )
-    def test_only_a_page_right_after_it_ends_the_grace_of_a_lone_restart(
-        self, restart, grace, page_at, cause
-    ):
+    def test_only_a_page_right_after_it_ends_the_grace(self, restart, grace, page_at, cause):
         new = page(page_at)._replace(firing=[ALERT._replace(pod="other")])
         assert (
             figures(firing_posts(20, 600), [page(50), resolution(900), new], restart, grace=grace)[cause] == 1
