@@ -2,7 +2,7 @@ import AMSimulation
 import Testing
 
 struct PagerRunTests {
-    /// Each of these scenes is the only one in thousands that needs a rule of the engine or of the judge.
+    /// These scenes need rules of the engine or of the judge that CI's batch of seeds may not reach.
     @Test(
         arguments: [
             200_460, 202_349, 203_150, 203_579, 205_008, 205_165, 211_506, 301_777, 303_052, 304_336, 304_854,

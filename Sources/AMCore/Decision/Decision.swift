@@ -33,7 +33,8 @@ internal import AMText
 /// - ⁰ Also if it resolved before a gap, and nobody has notified the receiver since.
 /// - ¹ Resolved with `notify_resolved_when_muted`. That causes a message only when no alert stays open. For an
 ///   integration that opens incidents, it is in no other message, and closes the incident if no alert holds it.
-/// - ² Omitted if it resolved while it was acknowledged.
+/// - ² Omitted if it resolved while it was acknowledged; it then closes an incident as in ¹. Also omitted from the
+///   page after a withheld resolution that has reported it.
 /// - ³ Resolved if `notify_missed` owes a notification.
 ///
 /// **2. The first row that applies gives the reason.** A former receiver skips the rows marked ⁴.
