@@ -105,14 +105,12 @@ struct PagerJudge {
             let isOpen = channel.kind != "pager" || ourIncidents.contains { $0.isOpen(at: message.at) }
             if isKnown, isOpen || channel.receiver == "backup" { return (deadline, .sameAlertReturns) }
         }
-        return (deadline, due.upperBound < deadline ? .shorterThanFlush : nil)
-    }
-
-    /// Whether the group was quiet for less than a flush, which a run may miss by the phase of its timer.
-    private func pausesBriefly(in span: ClosedRange<Double>) -> Bool {
-        truth.holdsBriefly(in: span) { moment in
-            !spells.contains { truth.isHeard($0, at: moment, by: channel.receiver) }
-        }
+        // If a short pause has paged the team again, the steps count from that page.
+        let hasRestarted =
+            channel.receiver == "backup" && followsShortPause(spell)
+            && team.contains { spell.begin <= $0.at && $0.at <= deadline && $0.firing.contains(spell.alert) }
+            && !ourIncidents.contains { $0.isOpen(at: message.at) }
+        return (deadline, due.upperBound < deadline || hasRestarted ? .shorterThanFlush : nil)
     }
 
     private func unnamedAlerts() -> [Finding] {
@@ -123,7 +121,9 @@ struct PagerJudge {
                 spell.begin <= $0.at && $0.at <= deadline && $0.firing.contains(spell.alert)
             }
             guard let named = naming.first else {
-                if excuse == nil, isHiddenByPhase(spell, until: first.at) { excuse = .shorterThanFlush }
+                // The baseline then names it only if it has another reason for a message.
+                let isKnown = ours.last { $0.at < spell.begin }?.firing.contains(spell.alert) == true
+                if excuse == nil, isKnown, followsShortPause(spell) { excuse = .shorterThanFlush }
                 if excuse == nil, stepFollowsReturn(at: first.at) { excuse = .sameAlertReturns }
                 return [finding(.notNamed, first.at, [spell], excuse)]
             }
@@ -140,18 +140,9 @@ struct PagerJudge {
         }
     }
 
-    /// Whether our last message still has the alert as firing, because no flush of ours saw a short state: a pause
-    /// of the alert or of the group, or another alert's failure, whose message would have left this one out.
-    private func isHiddenByPhase(_ spell: Spell, until moment: Double) -> Bool {
-        guard let last = ours.last(where: { $0.at < spell.begin }), last.firing.contains(spell.alert) else {
-            return false
-        }
-        let span = last.at...moment
-        return pausesBriefly(in: span)
-            || truth.holdsBriefly(in: span) { at in
-                !spells.contains { $0.alert == spell.alert && $0.fires(at: at) }
-            }
-            || spells.contains { other in truth.holdsBriefly(in: span) { truth.isDue(other, at: $0) } }
+    /// Whether the alert has paused for less than a flush before a spell.
+    private func followsShortPause(_ spell: Spell) -> Bool {
+        spells.contains { $0.alert == spell.alert && (0..<Self.flush).contains(spell.begin - $0.end) }
     }
 
     private func lostPages() -> [Finding] {
@@ -170,15 +161,10 @@ struct PagerJudge {
             }
             var excuse = terms.allSatisfy { $0.excuse != nil } ? terms[0].excuse : nil
             if excuse == nil, stepFollowsReturn(at: incident.page.at) { excuse = .sameAlertReturns }
-            if excuse == nil, hasPagedBriefState(of: due, among: pages, before: incident.page.at) {
-                excuse = .shorterThanFlush
-            }
             if excuse == nil, let closing {
                 // Only if it expired under a mute. Otherwise the defaults must close the incident too.
                 let forgotten = forgottenSpells(in: closing)
-                if pausesBriefly(in: closing.at - Self.slack...closing.at) {
-                    excuse = .shorterThanFlush
-                } else if forgotten.count == closing.resolved.count,
+                if forgotten.count == closing.resolved.count,
                     !forgotten.contains(where: { truth.isHeard($0, at: $0.end - 0.1) })
                 {
                     excuse = .forgottenByAlertmanager
@@ -187,19 +173,6 @@ struct PagerJudge {
             found.append(finding(.pageLost, incident.page.at, due, excuse))
         }
         return found
-    }
-
-    /// Whether we have paged for the same failures earlier, in a moment that the baseline's timer has missed.
-    private func hasPagedBriefState(of due: [Spell], among pages: [PagerMessage], before moment: Double)
-        -> Bool
-    {
-        pages.contains { page in
-            page.at < moment
-                && due.allSatisfy { spell in
-                    isDue(spell, in: page)
-                        && truth.holdsBriefly(in: page.at...page.at) { truth.isDue(spell, at: $0) }
-                }
-        }
     }
 
     /// Whether a step differs because an alert has returned within its grace, before the team was told of its end. Its
@@ -227,20 +200,13 @@ struct PagerJudge {
 
     private func downgrade(_ message: PagerMessage, _ expected: PagerMessage, _ due: [Spell]) -> [Finding] {
         guard channel.kind == "pager", expected.isCritical, !message.isCritical else { return [] }
-        // At our moment, the baseline would also have listed a warning that has been heard within a flush.
-        let isByPhase =
-            abs(message.at - expected.at) > Self.slack
-            && message.alerts.allSatisfy { alert, _ in
-                alert.isCritical
-                    || spells.contains {
-                        $0.alert == alert && $0.begin <= message.at && message.at <= $0.end + Self.flush
-                    }
-            }
+        if message.at < expected.at - Self.slack, stepFollowsReturn(at: message.at) {
+            return [finding(.lowerPriority, expected.at, due, .sameAlertReturns)]
+        }
         let isHidden = message.alerts.allSatisfy {
             $0.alert.isCritical || isHiddenInBaseline($0.alert, message)
         }
-        let excuse: PagerRow? = isByPhase ? .shorterThanFlush : isHidden ? .listedByAlertmanager : nil
-        return [finding(.lowerPriority, expected.at, due, excuse)]
+        return [finding(.lowerPriority, expected.at, due, isHidden ? .listedByAlertmanager : nil)]
     }
 
     /// Whether a message lists an end that is not muted, as Alertmanager would, and an acknowledgement may keep
@@ -259,8 +225,7 @@ struct PagerJudge {
     /// The resolved alerts of a message that a restarted Alertmanager has forgotten. The baseline waits for them.
     private func forgottenSpells(in message: PagerMessage) -> [Spell] {
         spells.filter { spell in
-            spell.expires && spell.end < message.at && message.resolved.contains(spell.alert)
-                && truth.scene.serverStops.contains { (spell.end - 240..<spell.end).overlaps($0) }
+            truth.expiresAroundStop(spell) && spell.end < message.at && message.resolved.contains(spell.alert)
         }
     }
 
@@ -283,17 +248,19 @@ struct PagerJudge {
             // The baseline has closed it too, since the last trigger or within a flush.
             let (last, later) = (incident.lastTrigger, resolve.at + Self.flush)
             let staysClosed = next.map { $0.at > later } ?? true
+            let hasClosedToo = baseline.contains {
+                $0.firing.isEmpty && last.at < $0.at && $0.at <= resolve.at
+            }
             guard expected.contains(where: { $0.isOpen(at: resolve.at) && $0.isOpen(at: later) }),
-                staysClosed
-                    || !baseline.contains(where: {
-                        $0.firing.isEmpty && last.at < $0.at && $0.at <= resolve.at
-                    })
+                staysClosed || !hasClosedToo
             else { continue }
             let firing = spells.filter { spell in
                 guard spell.begin < resolve.at, spell.fires(at: resolve.at) else { return false }
                 let isListed = last.firing.contains(spell.alert) && spell.origin <= last.at
                 let isHeard = truth.isHeard(spell, at: resolve.at)
                 guard staysClosed, spell.fires(at: later) else { return isListed && isHeard }
+                // The baseline's next incident may have only an acknowledged alert, which ours has never had.
+                if hasClosedToo, !isListed, isHeard, !truth.isDue(spell, at: resolve.at) { return false }
                 // A step's receiver waits only for the alerts that it was paged for.
                 return isListed || channel.receiver != "backup" && (isHeard || spell.origin > last.at)
             }

@@ -43,15 +43,20 @@ struct PagerPlayer {
     /// Midnight in UTC.
     private static let epoch = Timestamp(seconds: 1_799_971_200)
 
-    /// - Parameter isBaseline: Whether the engine has Alertmanager's settings: no grace, and no muted resolution.
-    static func play(_ scene: PagerScene, isBaseline: Bool) -> [PagerMessage] {
+    /// - Parameters:
+    ///   - isBaseline: Whether the engine has Alertmanager's settings: no grace, and no muted resolution.
+    ///   - reloads: When the configuration is loaded again, which restarts the timers of the groups.
+    static func play(_ scene: PagerScene, isBaseline: Bool, reloads: [Double] = []) -> [PagerMessage] {
         var player = PagerPlayer(scene, isBaseline: isBaseline)
         let posts = Dictionary(grouping: scene.posts, by: \.at)
         let stops = scene.serverStops.map(\.lowerBound)
-        for moment in Set(posts.keys + scene.mutes.map(\.span.lowerBound) + stops + [PagerScene.end]).sorted()
-        {
+        let changes: [Double] = scene.mutes.map(\.span.lowerBound) + stops + reloads
+        for moment in Set(posts.keys + changes + [PagerScene.end]).sorted() {
             guard player.second <= moment else { continue }
             player.advance(to: moment)
+            if let index = reloads.firstIndex(of: moment) {
+                player.turn([.reload(player.settings, generation: index + 1)])
+            }
             if let posted = posts[moment] { player.post(posted) }
             for mute in scene.mutes where mute.span.lowerBound == moment { player.set(mute) }
             for stop in scene.serverStops where stop.lowerBound == moment {

@@ -35,19 +35,34 @@ package struct PagerRun: Sendable {
         let ours = PagerPlayer.play(truth.scene, isBaseline: false)
         let baseline = PagerPlayer.play(truth.scene, isBaseline: true)
         var findings = PagerJudge.findings(truth, ours: ours, baseline: baseline)
-        var unpaused: [PagerMessage] = []
-        if findings.contains(where: { $0.excuse == nil }),
-            truth.spells.contains(where: { $0.pausedAt != nil })
-        {
-            // The first excuse also covers what the baseline does only because an alert has paused.
-            let steady = truth.withoutPauses
-            unpaused = PagerPlayer.play(steady, isBaseline: true)
-            let remaining = PagerJudge.findings(PagerTruth(steady), ours: ours, baseline: unpaused)
-            for (i, finding) in findings.enumerated() where finding.excuse == nil {
-                if !remaining.contains(where: { $0.excuse == nil && finding.isAbout(sameAs: $0) }) {
-                    findings[i].excuse = .sameAlertReturns
+        var runs: [(String, [PagerMessage])] = [("ours", ours), ("base", baseline)]
+        let steady = truth.spells.contains { $0.pausedAt != nil } ? truth.withoutPauses : nil
+        for channel in Set(findings.map(\.channel)).sorted() {
+            // Excuses the findings that a variant of the baseline does not have.
+            func replay(_ name: String, _ scene: PagerScene, reloads: [Double] = [], as excuse: PagerRow) {
+                let open = findings.indices.filter {
+                    findings[$0].channel == channel && findings[$0].excuse == nil
                 }
+                guard !open.isEmpty else { return }
+                let variant = PagerPlayer.play(scene, isBaseline: true, reloads: reloads)
+                let remaining = PagerJudge.findings(PagerTruth(scene), ours: ours, baseline: variant)
+                for i in open
+                where !remaining.contains(where: { $0.excuse == nil && findings[i].isAbout(sameAs: $0) }) {
+                    findings[i].excuse = excuse
+                }
+                runs.append((name, variant.filter { $0.channel == channel }))
             }
+            // The first excuse also covers what the baseline does only because an alert has paused.
+            if let steady { replay("unpaused", steady, as: .sameAlertReturns) }
+            // Whether a flush sees a short state depends on the phase of its timer. A reload gives the baseline ours.
+            let flushes: [Double] = ours.filter { $0.channel.group == channel.group }.map(\.at)
+            replay("in phase", truth.scene, reloads: flushes, as: .shorterThanFlush)
+            if let steady { replay("unpaused in phase", steady, reloads: flushes, as: .sameAlertReturns) }
+            // The baseline waits for the alerts that expire around a restart. Alertmanager has forgotten them.
+            guard truth.spells.contains(where: truth.expiresAroundStop) else { continue }
+            var running = truth.scene
+            running.serverStops = []
+            replay("without the stop", running, as: .forgottenByAlertmanager)
         }
         for message in ours
         where truth.scene.isPlain && (PagerScene.shift..<PagerScene.calm).contains(message.at) {
@@ -59,7 +74,7 @@ package struct PagerRun: Sendable {
         }
         (counts[.pages], counts[.falseResolved]) = Self.incidents(in: ours, truth)
         (counts[.baselinePages], counts[.baselineFalseResolved]) = Self.incidents(in: baseline, truth)
-        if isTraced { trace = Self.timeline(truth, ["ours": ours, "base": baseline, "unpaused": unpaused]) }
+        if isTraced { trace = Self.timeline(truth, runs) }
     }
 
     /// The number of incidents, and of those that were closed for an expired alert whose problem lasted.
@@ -75,9 +90,7 @@ package struct PagerRun: Sendable {
         return (all.count, wrong)
     }
 
-    private static func timeline(_ truth: PagerTruth, _ runs: KeyValuePairs<String, [PagerMessage]>)
-        -> [String]
-    {
+    private static func timeline(_ truth: PagerTruth, _ runs: [(String, [PagerMessage])]) -> [String] {
         var lines: [(Double, String)] = truth.scene.serverStops.map { ($0.lowerBound, "server stops \($0)") }
         lines += truth.spells.flatMap { [($0.begin, "fires \($0)"), ($0.end, "ends \($0)")] }
         for mute in truth.scene.mutes {

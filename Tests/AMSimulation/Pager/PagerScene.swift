@@ -65,7 +65,7 @@ struct PagerScene {
     let latency: Double
     var posts: [Post] = []
     private(set) var mutes: [Mute] = []
-    private(set) var serverStops: [Range<Double>] = []
+    var serverStops: [Range<Double>] = []
 
     init(seed: UInt64) {
         var random = SeededRandom(seed: seed, for: "pager")

@@ -58,6 +58,11 @@ struct PagerTruth {
         return stops.map(\.upperBound).reduce(spell.end, max) + Self.grace
     }
 
+    /// Whether the server has restarted between its last post and its expiry.
+    func expiresAroundStop(_ spell: Spell) -> Bool {
+        spell.expires && scene.serverStops.contains { (spell.end - 240..<spell.end).overlaps($0) }
+    }
+
     /// Whether it fires, and no silence, inhibition or time interval mutes it for the receiver.
     func isHeard(_ spell: Spell, at moment: Double, by receiver: String? = nil) -> Bool {
         guard spell.fires(at: moment), receiver != (moment < PagerScene.shift ? "day" : "night") else {
@@ -93,14 +98,6 @@ struct PagerTruth {
         let before = changes.last { $0 <= moment && !holds($0) } ?? -1
         return
             (changes.first { $0 > before } ?? 0)..<(changes.first { $0 > moment && !holds($0) } ?? .infinity)
-    }
-
-    /// Whether a condition holds for less than a flush, in a period that overlaps `span`.
-    func holdsBriefly(in span: ClosedRange<Double>, _ holds: (Double) -> Bool) -> Bool {
-        ([span.lowerBound] + changes.filter(span.contains)).contains {
-            let found = period(around: $0, where: holds)
-            return !found.isEmpty && found.upperBound - found.lowerBound < PagerScene.flush + PagerJudge.slack
-        }
     }
 
     /// The scene with an evaluator that goes on posting until each return within the grace. A pause stays if
