@@ -50,11 +50,23 @@ extension Alertmanager {
         guard now.wall <= max(old.updatedAt + options.limits.maxUnconfirmedTime, old.endsAt) + grace else {
             return
         }
-        // If none of its groups uses on-call, nothing depends on `startsAt`. So keep the sender's, as
-        // Alertmanager does.
+        // A start after the end of a silence makes this a new incident (`IncidentEnd.init(hiddenBy:)`).
+        let silences = tables.alerts[slot].silences.map { tables.silences.slots[taken: $0] }
+        let ended = silences.filter { $0.purpose == .mute && $0.endsAt <= now.wall }
+        // That is right for a job that has expired during the silence. With a grace, `Withheld.dropped` has that case.
+        // Scene: `a job that expires under a silence after a restart pages again`
+        if grace == .zero, ended.contains(where: { $0.startsAt <= old.endsAt && old.endsAt < $0.endsAt }) {
+            return
+        }
+        // It is wrong for an alert that has outlasted the silence.
+        // Scene: `an earlier silence does not make a return a new incident`
+        let hasOutlastedSilence =
+            tables.gapTracker.gap(after: old) == nil && ended.contains { $0.endsAt <= old.endsAt }
+        // Otherwise only on-call depends on `startsAt`. Without it, keep the sender's, as Alertmanager does.
         // Scene: `without on-call, a confirmed alert has the startsAt of its sender`
-        guard tables.alerts[slot].groups.contains(where: { onCall.watches[$0] != nil }) else { return }
-        // Otherwise go back to the stored start if it is earlier. A Prometheus that has restarted too posts a
+        guard hasOutlastedSilence || tables.alerts[slot].groups.contains(where: { onCall.watches[$0] != nil })
+        else { return }
+        // Go back to the stored start if it is earlier. A Prometheus that has restarted too posts a
         // later `startsAt`, which acknowledgements and escalation steps would treat as a new incident.
         // Scene: `a restart of sender and server together sends nothing`
         guard old.beganAt < merged.startsAt else { return }

@@ -48,6 +48,7 @@ internal import AMText
 /// | some paging that began again after an acknowledgement, since the entry⁴ | new alerts added |
 /// | some paging or listed, and some newly resolved, with `send_resolved`⁴ | some alerts resolved |
 /// | some paging, and the entry is older than `repeat_interval`⁴ | repeat interval elapsed |
+/// | some paging, after a withheld resolution that had the reason of one of the first three rows⁴ | that reason |
 /// | some paging, and a failed attempt has reached some recipients⁴ | new alerts added |
 /// | only resolved ones, and the receiver has the group as firing, or has missed or partly got its page⁴ | all alerts resolved |
 /// | the last open ones are resolved | all alerts resolved, or some if others are listed |
@@ -119,7 +120,7 @@ enum Decision: Sendable {
         if rules.awaitsGroupWait, message.hasNewAlert { return .postpone }
         // Scene: `a withheld resolution goes first just after a restart too`
         if message.reason == .allAlertsResolved, !message.entry.precedesPage,
-            mayStillFire(knowledge, alerts, rules)
+            mayStillFire(message, knowledge, alerts, rules)
         {
             return .postpone
         }
@@ -161,17 +162,17 @@ enum Decision: Sendable {
 
     /// Whether a group that looks resolved may have a firing alert that this node has not received yet.
     private static func mayStillFire(
-        _ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules
-    )
-        -> Bool
-    {
+        _ message: Message, _ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules
+    ) -> Bool {
         guard waitsForAlerts(rules) else { return false }
-        // Wait if an alert was resolved before the shutdown, because it may have fired again while the node
-        // was down.
+        // Wait if an alert of the message was resolved before the shutdown, because it may have fired again while
+        // the node was down.
+        // Scene: `an old muted end does not delay the closing after a restart`
         // Scene: `a resolution from before the stop waits until its sender could contradict it`
         // An expired alert is no such case, because Alertmanager has reported it long before.
         // Scene: `the night route closes its incident just after a restart too`
-        return alerts.contains { $0.isStoredResolution && $0.expiredAt == nil && knowledge[$0.hash].isOpen }
+        let listed = message.positions.lazy.map { alerts[$0] }
+        return listed.contains { $0.isStoredResolution && $0.expiredAt == nil && knowledge[$0.hash].isOpen }
             || !missingAlerts(knowledge, alerts, rules).isEmpty
     }
 

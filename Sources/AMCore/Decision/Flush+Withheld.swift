@@ -43,18 +43,23 @@ extension Flush {
         }
 
         var state = knowledge.withheld
+        // A former receiver gets only the ends that it waits for, even that of an earlier failure.
+        // Scene: `a step closes the incident of an earlier failure that has expired`
         let expired = unmuted.filter {
             $0.expiredAt != nil && !state.resolved.contains($0.hash)
                 && (knowledge.lists($0.hash)
-                    || !isFormer
+                    || (!isFormer || knowledge[$0.hash].isOpen)
                         && knowledge.isFresh(
                             expiryAt: $0.expiredAt, seenUpTo: tables.groups[group].expiriesSeenAt))
         }
         state.dropped.formUnion(
             muted.filter { $0.expiredAt != nil && !state.resolved.contains($0.hash) }.map(\.hash))
         // A return cancels its resolution, unless the delivery has yet to send news, which goes after that resolution.
-        let returned = unmuted.filter { isDone && $0.life == .firing && state.resolved.contains($0.hash) }
-        state.dropped.formUnion(returned.filter { $0.times.beganAt >= state.until }.map(\.hash))
+        let back = unmuted.filter { isDone && $0.life == .firing && state.resolved.contains($0.hash) }
+        // A failure after the grace is no return. If it is acknowledged at once, the resolution waits for its page.
+        // Scene: `an acknowledged failure after the grace does not join the old incident`
+        state.dropped.formUnion(back.filter { $0.times.beganAt >= state.until }.map(\.hash))
+        let returned = back.filter { !state.dropped.contains($0.hash) }
         state.resolved = state.resolved.union(expired.map(\.hash)).subtracting(returned.map(\.hash))
 
         if !expired.isEmpty || !returned.isEmpty {

@@ -45,7 +45,14 @@ struct PartTally {
         // The last message omitted an unseen alert only because its node lacked it, so list it again.
         // Scene: `a message of a node that lacks an unconfirmed alert keeps that alert open`
         let isUnseen = alert.standing == .unconfirmed && knowledge.unseen.contains(alert.hash)
-        let known = isUnseen ? .firing : knowledge[alert.hash]
+        var known = isUnseen ? .firing : knowledge[alert.hash]
+        // A former receiver was not paged for an alert's next failure. If that held its incident, the next step would join it.
+        // Scene: `an alert's next failure does not keep a step's incident open`
+        if isFormer, rules.integration.opensIncidents, known == .stillOpen, !alert.standing.isResolved,
+            alert.beganAt > knowledge.notifiedAt
+        {
+            known = .notNotified
+        }
         let standing = alert.standing.trusted(known, knowledge, awaitsSenders: rules.awaitsSenders)
         if closesIncidentWhenMuted, standing?.isResolved == true,
             // The second case is an acknowledged alert of which the receiver never heard, and which may have held the
@@ -148,15 +155,21 @@ struct PartTally {
         if !isFormer, let reason = hasPaging ? eventReason ?? pageReason : resolvedReason { return reason }
         if closesOpen, !leavesOpen, resolvesOpen || !omitsExpired {
             if !hasListed { return .allAlertsResolved }
-            // If the incident is closed, this message would open one for an acknowledged alert.
-            let wouldPage = rules.integration.opensIncidents && knowledge.entry?.isIncidentOpen == false
-            if rules.integration.sendResolved, !wouldPage { return .someAlertsResolved }
+            if reportsEndsBesideListed { return .someAlertsResolved }
         }
         if rules.integration.notifyAcknowledged {
             if knowsLiftedAcknowledgement { return .noLongerMuted }
             if acknowledgedAt > knowledge.notifiedAt { return .acknowledged }
         }
         return allowsRepeats && !isFormer && isRepeatDue ? .repeatIntervalElapsed : nil
+    }
+
+    /// Whether a message may have resolved alerts and listed ones. If the incident is closed, it would open one for an
+    /// acknowledged alert, and the next failure would join that.
+    /// Scene: `another alert's end opens no incident for an acknowledged alert`
+    private var reportsEndsBesideListed: Bool {
+        rules.integration.sendResolved
+            && !(rules.integration.opensIncidents && knowledge.entry?.isIncidentOpen == false)
     }
 
     private var isRepeatDue: Bool { knowledge.notifiedAt < rules.now - rules.repeatInterval }
@@ -198,6 +211,11 @@ struct PartTally {
         if refiredAt > knowledge.notifiedAt { return .newAlertsAdded }
         if rules.integration.sendResolved, hasNewResolved { return .someAlertsResolved }
         if isRepeatDue { return .repeatIntervalElapsed }
+        // The withheld resolution has taken the reason of this page, such as a step, but may have had a lower priority.
+        // Scene: `the end of an acknowledgement pages without an overdue resolution`
+        if let entry = knowledge.entry, entry.precedesPage, entry.reason != .someAlertsResolved {
+            return entry.reason
+        }
         return knowledge.wasPartlyNotified ? .newAlertsAdded : nil
     }
 
@@ -205,10 +223,12 @@ struct PartTally {
     /// because its log entry must record that.
     private var resolvedReason: NotifyReason? {
         guard hasResolved else { return nil }
-        let sendsResolved = rules.integration.sendResolved
-        if hasListed { return sendsResolved && leavesOpen && hasNewResolved ? .someAlertsResolved : nil }
+        if hasListed {
+            return reportsEndsBesideListed && leavesOpen && hasNewResolved ? .someAlertsResolved : nil
+        }
         let isOwed = knowledge.wasPartlyNotified || knowledge.hasMissedPage && hasNewResolved
-        return resolvesOpen || sendsResolved && isOwed || hasGroupAsFiring ? .allAlertsResolved : nil
+        return resolvesOpen || rules.integration.sendResolved && isOwed || hasGroupAsFiring
+            ? .allAlertsResolved : nil
     }
 
     /// Whether the receiver considers the group firing, even if it was paged for none of the alerts that are

@@ -17,6 +17,12 @@ struct Withheld: Sendable, Equatable {
     var until = Timestamp.zero
 
     var isEmpty: Bool { resolved.isEmpty && dropped.isEmpty }
+
+    /// Whether an alert that the entry lists as firing pages nevertheless, if it has fired since `start`.
+    /// Scene: `an alert that fails again between the end of its grace and the next flush pages`
+    func pagesAgain(_ alert: UInt64, since start: Timestamp) -> Bool {
+        dropped.contains(alert) || resolved.contains(alert) && start >= until
+    }
 }
 
 extension LogEntry {

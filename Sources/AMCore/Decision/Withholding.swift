@@ -26,8 +26,8 @@ struct Withholding {
 
     private init(_ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules) {
         (self.knowledge, self.alerts, self.rules) = (knowledge, alerts, rules)
-        // Scene: `an alert that fails again between the end of its grace and the next flush pages`
-        for alert in alerts where hasReturned(alert) && alert.beganAt >= withheld.until {
+        for alert in alerts where hasReturned(alert) && withheld.pagesAgain(alert.hash, since: alert.beganAt)
+        {
             self.knowledge.drop(alert.hash)
         }
     }

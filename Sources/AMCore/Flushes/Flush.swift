@@ -164,7 +164,8 @@ struct Flush: Sendable {
     }
 
     /// Returns the alerts that may leave the group: every delivery saw them as resolved, and they have not
-    /// changed since.
+    /// changed since. A repeat of the end is no change, or the next page would list it again, with a lower priority.
+    /// Scene: `an end that is repeated during its notification stays out of the next page`
     func releaseCandidates(_ tables: Tables) -> Set<AlertSlot> {
         var gone = Set<AlertSlot>()
         for i in snapshot.indices where holdsForAllDeliveries({ $0[i].isResolved }) {
@@ -172,7 +173,11 @@ struct Flush: Sendable {
             // A reload may have moved the alert to another group meanwhile.
             guard tables.alerts[slot].groups.contains(group) else { continue }
             let times = tables.alerts[slot].times
-            if holdsForAllDeliveries({ $0[i].times == times }) { gone.insert(slot) }
+            if holdsForAllDeliveries({
+                ($0[i].times.startsAt, $0[i].times.endsAt) == (times.startsAt, times.endsAt)
+            }) {
+                gone.insert(slot)
+            }
         }
         return gone
     }

@@ -216,7 +216,11 @@ struct EscalationReview {
 
     /// The free alerts that an entry reports and that are not about to be notified again.
     private func alerts(of entry: LogEntry) -> [FreeAlert] {
-        let reported = Set(entry.firing)
-        return freeAlerts.filter { $0.renotifyAfter <= entry.timestamp && reported.contains($0.hash) }
+        let (reported, withheld) = (Set(entry.firing), entry.withheld)
+        // Scene: `only a return within the grace continues the escalation`
+        return freeAlerts.filter {
+            $0.renotifyAfter <= entry.timestamp && reported.contains($0.hash)
+                && !withheld.pagesAgain($0.hash, since: $0.freeSince)
+        }
     }
 }

@@ -58,6 +58,7 @@ struct SuspendedEscalation: Sendable {
             // Scene: `a peer's page for the next incident does not resume the timer`
             entry.firing.contains(alert.hash) && entry.timestamp < alert.freeSince
                 && max(alert.renotifyAfter, alert.silenceEndedAt) <= entry.timestamp
+                && !entry.withheld.pagesAgain(alert.hash, since: alert.freeSince)
         }
     }
 }

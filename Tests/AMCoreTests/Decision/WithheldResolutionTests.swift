@@ -124,6 +124,14 @@ struct WithheldResolutionTests {
             ])
     }
 
+    @Test func `an acknowledged failure after the grace does not join the old incident`() {
+        var scene = Self.paged(with: "B")
+        scene.set(SilenceDraft("B", 20...9_000), at: 20)
+        scene.fire("A", at: 1_450)
+        scene.acknowledge("A", 1_460...2_000)
+        #expect(scene.attempts(until: 3_000) == ["10 +A+B", "2000 -A", "2002 +A"])
+    }
+
     @Test func `without send_resolved, the failure after a grace is notified`() {
         var scene = Self.paged(.onCall(integration: { $0.sendResolved = false }), with: "B")
         scene.fire("A", at: 2_000)
@@ -243,6 +251,73 @@ struct WithheldResolutionTests {
         #expect(scene.pages(until: 600) == (isOn ? ["110 team -A all alerts resolved"] : []))
     }
 
+    private static var pager: Settings {
+        .onCall(
+            steps: [.to("backup", after: 9_000)],
+            integration: { ($0.opensIncidents, $0.notifyResolvedWhenMuted) = (true, true) })
+    }
+
+    /// The end of `B` closes the incident, because `A` is silenced then. No flush sees `C` fire.
+    @Test func `another alert's end opens no incident for an acknowledged alert`() {
+        var scene = EngineScene(Self.pager, firing: "A", "B")
+        scene.acknowledge("A", 20...9_000)
+        scene.set(SilenceDraft("A", 50...300), at: 50)
+        scene.resolve("B", at: 100)
+        scene.fire("C", at: 420)
+        scene.resolve("C", at: 430)
+        #expect(scene.attempts(until: 900) == ["10 +A+B", "110 -B"])
+    }
+
+    /// `backup` misses the first end of `A`, because it waits for the acknowledged `B`.
+    @Test func `an alert's next failure does not keep a step's incident open`() {
+        let settings = Settings.onCall(
+            steps: [.to("backup", after: 300)], integration: { $0.opensIncidents = true })
+        var scene = EngineScene(settings, firing: "A", "B")
+        scene.acknowledge("B", 320...9_000)
+        scene.resolve("A", at: 330)
+        scene.fire("A", at: 500)
+        scene.resolve("B", at: 600)
+        #expect(
+            scene.pages(until: 900).filter { $0.contains("backup") } == [
+                "310 backup +A+B not acknowledged", "610 backup -B all alerts resolved",
+                "810 backup +A not acknowledged",
+            ])
+    }
+
+    @Test func `an end that is repeated during its notification stays out of the next page`() throws {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.resolve("A", at: 100)
+        scene.respond = { _ in nil }
+        scene.advance(to: 111)
+        scene.post(["alertname": "A"], from: 0, until: 100)
+        let sent = try #require(scene.notifications.last).notification
+        scene.turn([.delivered(DeliveryOutcome(id: sent.id, result: .delivered(keep: nil), seconds: 1))])
+        scene.fire("B", at: 150)
+        #expect(scene.attempts(until: 215).map { $0.split(separator: " ")[1] } == ["+A", "-A", "+B"])
+    }
+
+    /// The sender repeats the end of `A`, which brings it back into the group.
+    @Test func `an old muted end does not delay the closing after a restart`() {
+        var scene = EngineScene(Self.pager, firing: "A", "B")
+        scene.set(SilenceDraft("A", 50...9_000), at: 50)
+        scene.resolve("A", at: 100)
+        scene.advance(to: 150)
+        scene.post(["alertname": "A"], from: 0, until: 100)
+        scene.restart(after: 5)
+        scene.resolve("B", at: 160)
+        scene.fire("C", at: 250)
+        #expect(scene.attempts(until: 400).map { $0.split(separator: " ")[1] } == ["+A+B", "-B", "+C"])
+    }
+
+    @Test func `a job that expires under a silence after a restart pages again`() {
+        var scene = EngineScene(Self.pager)
+        scene.post(["alertname": "A"], until: 240)
+        scene.set(SilenceDraft("A", 100...400), at: 100)
+        scene.restart(after: 5)
+        scene.fire("A", at: 600)
+        #expect(scene.attempts(until: 900).map { $0.split(separator: " ")[1] } == ["+A", "+A"])
+    }
+
     @Test func `an expired alert does not stop the steps for its successor`() {
         var scene = Self.paged(.onCall(steps: [.to("backup", after: 250)]))
         scene.fire("B", at: 230)
@@ -269,6 +344,45 @@ struct WithheldResolutionTests {
                 "60 backup +A not acknowledged", "401 backup -A all alerts resolved",
                 "760 backup +A not acknowledged",
             ])
+    }
+
+    /// `backup` misses the first end of `A`, because it waits for the silenced `B`. The second failure of `A` expires.
+    @Test func `a step closes the incident of an earlier failure that has expired`() {
+        var scene = Self.paged(.onCall(steps: [.to("backup", after: 150)]), with: "B")
+        scene.set(SilenceDraft("B", 170...9_000), at: 170)
+        scene.resolve("A", at: 180)
+        scene.advance(to: 300)
+        scene.post(["alertname": "A"], until: 330)
+        scene.resolve("B", at: 500)
+        scene.fire("C", at: 600)
+        #expect(
+            scene.pages(until: 900).filter { $0.contains("backup") }.suffix(2).map { $0.dropFirst(4) } == [
+                "backup -A all alerts resolved", "backup +C not acknowledged",
+            ])
+    }
+
+    @Test(arguments: [1_400.0, 1_450])
+    func `only a return within the grace continues the escalation`(second: Double) {
+        var scene = Self.paged(.onCall(steps: [.to("backup", after: 50)]))
+        scene.fire("A", at: second)
+        let steps = scene.pages(until: 2_000, after: 100).filter { $0.contains("backup +A") }
+        #expect(steps == (second < 1_440 ? [] : ["1510 backup +A not acknowledged"]))
+    }
+
+    /// The silence keeps the resolution of `A` back beyond its grace, because it would close the incident of `B`.
+    @Test func `the end of an acknowledgement pages without an overdue resolution`() {
+        var scene = Self.paged(with: "B")
+        scene.acknowledge("B", 20...1_000)
+        scene.set(SilenceDraft("A|B", 400...2_000), at: 400)
+        #expect(scene.attempts(until: 3_000).map { $0.split(separator: " ")[1] } == ["+A+B", "-A+B", "+B"])
+    }
+
+    @Test(arguments: [245.0, 700])
+    func `an earlier silence does not make a return a new incident`(second: Double) {
+        var scene = Self.paged()
+        scene.set(SilenceDraft("A", 20...100), at: 20)
+        scene.fire("A", at: second)
+        #expect(scene.pages(until: 3_000) == [])
     }
 
     @Test func `a muted route does not make the other route's step page for a return`() {
