@@ -36,8 +36,10 @@ package struct PagerRun: Sendable {
         let baseline = PagerPlayer.play(truth.scene, isBaseline: true)
         var findings = PagerJudge.findings(truth, ours: ours, baseline: baseline)
         var runs: [(String, [PagerMessage])] = [("ours", ours), ("base", baseline)]
-        let steady = truth.spells.contains { $0.pausedAt != nil } ? truth.withoutPauses : nil
-        for channel in Set(findings.map(\.channel)).sorted() {
+        let hasPause: Bool = truth.spells.contains { $0.pausedAt != nil }
+        for channel in Set(findings.filter { $0.excuse == nil }.map(\.channel)).sorted() {
+            let steady: PagerScene? =
+                hasPause ? truth.withoutPauses(given: ours.filter { $0.channel == channel }) : nil
             // Excuses the findings that a variant of the baseline does not have.
             func replay(_ name: String, _ scene: PagerScene, reloads: [Double] = [], as excuse: PagerRow) {
                 let open = findings.indices.filter {
@@ -55,7 +57,8 @@ package struct PagerRun: Sendable {
             // The first excuse also covers what the baseline does only because an alert has paused.
             if let steady { replay("unpaused", steady, as: .sameAlertReturns) }
             // Whether a flush sees a short state depends on the phase of its timer. A reload gives the baseline ours.
-            let flushes: [Double] = ours.filter { $0.channel.group == channel.group }.map(\.at)
+            let sent: [PagerMessage] = ours.filter { $0.channel.group == channel.group }
+            let flushes: [Double] = sent.flatMap { [$0.at - PagerScene.flush, $0.at] }
             replay("in phase", truth.scene, reloads: flushes, as: .shorterThanFlush)
             if let steady { replay("unpaused in phase", steady, reloads: flushes, as: .sameAlertReturns) }
             // The baseline waits for the alerts that expire around a restart. Alertmanager has forgotten them.

@@ -101,8 +101,9 @@ struct PagerTruth {
     }
 
     /// The scene with an evaluator that goes on posting until each return within the grace. A pause stays if
-    /// another alert of the rule becomes due in it, because that ends the grace.
-    var withoutPauses: PagerScene {
+    /// another alert of the rule becomes due in it and we send a message, because that ends the grace.
+    /// - Parameter ours: Our messages on the channel that is judged.
+    func withoutPauses(given ours: [PagerMessage]) -> PagerScene {
         var other = scene
         for spell in spells {
             guard let pausedAt = spell.pausedAt else { continue }
@@ -114,7 +115,9 @@ struct PagerTruth {
                             && ($0.pausedAt == nil || $0.begin < moment)
                     }
             }
-            guard !hasNews else { continue }
+            let pause = pausedAt..<spell.begin + PagerScene.flush
+            let hasMessage = ours.contains { pause.contains($0.at) }
+            guard !hasNews || !hasMessage else { continue }
             for at in stride(from: pausedAt - 179, to: spell.begin, by: 60) {
                 let span = spell.origin...min(at + 240, spell.begin + 1)
                 other.posts.append(
