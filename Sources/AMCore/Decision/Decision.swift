@@ -33,8 +33,8 @@ internal import AMText
 /// - ⁰ Also if it resolved before a gap, and nobody has notified the receiver since.
 /// - ¹ Resolved with `notify_resolved_when_muted`. That causes a message only when no alert stays open. For an
 ///   integration that opens incidents, it is in no other message, and closes the incident if no alert holds it.
-/// - ² Omitted if it resolved while it was acknowledged; it then closes an incident as in ¹. Also omitted from the
-///   page after a withheld resolution that has reported it.
+/// - ² Omitted if it resolved while it was acknowledged; if nothing else is listed, it still closes an open incident.
+///   Also omitted from the page after a withheld resolution that has reported it.
 /// - ³ Resolved if `notify_missed` owes a notification.
 ///
 /// **2. The first row that applies gives the reason.** A former receiver skips the rows marked ⁴.
@@ -120,7 +120,7 @@ enum Decision: Sendable {
         if rules.awaitsGroupWait, message.hasNewAlert { return .postpone }
         // Scene: `a withheld resolution goes first just after a restart too`
         if message.reason == .allAlertsResolved, !message.entry.precedesPage,
-            mayStillFire(message, knowledge, alerts, rules)
+            mayStillFire(knowledge, alerts, rules)
         {
             return .postpone
         }
@@ -162,17 +162,21 @@ enum Decision: Sendable {
 
     /// Whether a group that looks resolved may have a firing alert that this node has not received yet.
     private static func mayStillFire(
-        _ message: Message, _ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules
-    ) -> Bool {
+        _ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules
+    )
+        -> Bool
+    {
         guard waitsForAlerts(rules) else { return false }
-        // Wait if an alert of the message was resolved before the shutdown, because it may have fired again while
-        // the node was down.
-        // Scene: `an old muted end does not delay the closing after a restart`
+        // Wait if an alert was resolved before the shutdown, because it may have fired again while the node
+        // was down.
         // Scene: `a resolution from before the stop waits until its sender could contradict it`
         // An expired alert is no such case, because Alertmanager has reported it long before.
         // Scene: `the night route closes its incident just after a restart too`
-        let listed = message.positions.lazy.map { alerts[$0] }
-        return listed.contains { $0.isStoredResolution && $0.expiredAt == nil && knowledge[$0.hash].isOpen }
+        let open = alerts.filter { knowledge[$0.hash].isOpen && $0.expiredAt == nil }
+        // But Alertmanager reports an end that is posted now, and the next failure then opens an incident.
+        // Scene: `a stored end does not delay the closing for an end that is posted after a restart`
+        let hasPostedEnd = open.contains { $0.standing == .resolved && $0.mute != .muted }
+        return !hasPostedEnd && open.contains(where: \.isStoredResolution)
             || !missingAlerts(knowledge, alerts, rules).isEmpty
     }
 

@@ -43,12 +43,10 @@ extension Flush {
         }
 
         var state = knowledge.withheld
-        // A former receiver gets only the ends that it waits for, even that of an earlier failure.
-        // Scene: `a step closes the incident of an earlier failure that has expired`
         let expired = unmuted.filter {
             $0.expiredAt != nil && !state.resolved.contains($0.hash)
                 && (knowledge.lists($0.hash)
-                    || (!isFormer || knowledge[$0.hash].isOpen)
+                    || !isFormer
                         && knowledge.isFresh(
                             expiryAt: $0.expiredAt, seenUpTo: tables.groups[group].expiriesSeenAt))
         }

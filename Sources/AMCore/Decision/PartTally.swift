@@ -19,6 +19,9 @@ struct PartTally {
     private(set) var hasNewResolved = false
     /// For an integration that opens incidents: the indices of the alerts that have ended while they were muted.
     private var mutedEnds: [Int] = []
+    /// Whether one of them was only acknowledged. No muted alert then holds the incident.
+    /// Scene: `an acknowledged end closes the incident beside a silenced alert, as in Alertmanager`
+    private var hasQuietEnd = false
     /// Whether an open alert is reported as resolved, muted or not, and whether one stays open.
     private var (closesOpen, leavesOpen) = (false, false)
     /// Whether an open alert has expired while it was muted. Alertmanager has forgotten it, so it keeps only a muted
@@ -46,21 +49,24 @@ struct PartTally {
         // Scene: `a message of a node that lacks an unconfirmed alert keeps that alert open`
         let isUnseen = alert.standing == .unconfirmed && knowledge.unseen.contains(alert.hash)
         var known = isUnseen ? .firing : knowledge[alert.hash]
-        // A former receiver was not paged for an alert's next failure. If that held its incident, the next step would join it.
+        // Only the alerts of its last message hold a former receiver's incident, and not their next failures.
+        // Otherwise the next step would join it.
         // Scene: `an alert's next failure does not keep a step's incident open`
         if isFormer, rules.integration.opensIncidents, known == .stillOpen, !alert.standing.isResolved,
-            alert.beganAt > knowledge.notifiedAt
+            !knowledge.wasListed(alert.hash) || alert.beganAt > knowledge.notifiedAt
         {
             known = .notNotified
         }
         let standing = alert.standing.trusted(known, knowledge, awaitsSenders: rules.awaitsSenders)
-        if closesIncidentWhenMuted, standing?.isResolved == true,
-            // The second case is an acknowledged alert of which the receiver never heard, and which may have held the
-            // incident. The third is an end that the group keeps for another integration.
-            // Scene: `an incident closes when the acknowledged alert that held it ends`
-            alert.mute == .muted || alert.endsQuietly && !known.isOpen
-                || alert.isKept && known == .stillOpen && rules.role == .own
+        // An acknowledged end that the receiver does not wait for is in no message, but closes the incident as in
+        // Alertmanager. An end that the group only keeps for another integration counts as muted.
+        // Scene: `an incident closes when the acknowledged alert that held it ends`
+        let isQuietEnd = alert.endsQuietly && !known.isOpen && alert.mute != .muted
+        let isKeptEnd = alert.isKept && known == .stillOpen && rules.role == .own
+        if rules.integration.opensIncidents, standing?.isResolved == true,
+            isQuietEnd || rules.integration.notifyResolvedWhenMuted && (alert.mute == .muted || isKeptEnd)
         {
+            if isQuietEnd, !alert.isKept { hasQuietEnd = true }
             // In a page, it would empty `.CommonLabels`, from which templates take the priority.
             // Scene: `an end while muted is in no page`
             mutedEnds.append(parts.count)
@@ -129,10 +135,6 @@ struct PartTally {
     /// Whether an alert pages that the receiver does not have as firing.
     var hasNewAlert: Bool { hasNewPaging && !isFormer }
 
-    private var closesIncidentWhenMuted: Bool {
-        rules.integration.opensIncidents && rules.integration.notifyResolvedWhenMuted
-    }
-
     /// The resolution of an incident whose last alerts have ended while they were muted.
     private var closingForMutedEnds: Decision.Message? {
         guard !mutedEnds.isEmpty, !hasResolved, let entry = knowledge.entry, entry.timestamp <= rules.now,
@@ -141,9 +143,12 @@ struct PartTally {
         let open = mutedEnds.filter { knowledge[alerts[$0].hash].isOpen }
         // On a muted route any alert holds the incident, because the route for the other hours may share it.
         // Scene: `a muted route does not close an incident while any alert of the group fires`
-        let isHeld = alerts.contains {
-            !$0.standing.isResolved && (rules.isRouteMuted || !isFormer && knowledge.isIncidentHeld(by: $0))
-        }
+        let isHeld =
+            !hasQuietEnd
+            && alerts.contains {
+                !$0.standing.isResolved
+                    && (rules.isRouteMuted || !isFormer && knowledge.isIncidentHeld(by: $0))
+            }
         guard !isHeld, isFormer ? !open.isEmpty && !leavesOpen && !omitsExpired : !hasPaging && !hasListed
         else { return nil }
         var message = Decision.Message(reason: .allAlertsResolved, positions: open.isEmpty ? mutedEnds : open)

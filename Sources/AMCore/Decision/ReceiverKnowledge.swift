@@ -62,8 +62,11 @@ struct ReceiverKnowledge: Sendable {
     /// Whether a muted alert that is not resolved belongs to the open incident: the last notification listed it, or
     /// it has begun since. An older one, such as a known fault that is silenced for a week, does not.
     func isIncidentHeld(by alert: AlertFacts) -> Bool {
-        lists(alert.hash) || withheld.dropped.contains(alert.hash) || alert.beganAt > notifiedAt
+        wasListed(alert.hash) || alert.beganAt > notifiedAt
     }
+
+    /// Like `lists`, but also for an alert that a withheld resolution would have left out.
+    func wasListed(_ alert: UInt64) -> Bool { lists(alert) || withheld.dropped.contains(alert) }
 
     /// Lets an alert page again if it fires.
     mutating func drop(_ alert: UInt64) {

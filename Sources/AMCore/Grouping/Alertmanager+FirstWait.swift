@@ -43,7 +43,10 @@ extension Alertmanager {
             // Flush early for the withheld resolution alone (`Flush.awaitsGroupWait`). On a later node, that flush
             // would outlast the wait, and delay the page.
             // Scene: `a withheld resolution goes before the page of a new alert, which keeps its time`
-            let early = max(wait - options.limits.withheldLead, options.limits.reviewDelay)
+            // A flush that is due sooner keeps its time, because it may be the last before a time interval mutes the route.
+            // Scene: `a new alert just before the day does not keep the night's incident open`
+            let lead = min(wait - options.limits.withheldLead, tables.groups[group].dueAt - now.steady)
+            let early = max(lead, options.limits.reviewDelay)
             schedule(group, in: positionWait == .zero ? early : wait)
         }
         writeGroup(group)

@@ -38,9 +38,8 @@ struct EscalationReview {
     }
 
     var freeAlerts: [FreeAlert]
-    /// Hashes of the alerts that are not resolved and not free, for example because they are muted or
-    /// acknowledged.
-    var otherAlerts: [UInt64]
+    /// The alerts that are not resolved and not free, for example because they are muted or acknowledged.
+    var otherAlerts: [(hash: UInt64, beganAt: Timestamp)]
     /// When the latest silence or acknowledgement of `otherAlerts` began.
     var mutedAt: Timestamp
     /// Whether an inhibition or a time interval mutes alerts. Their ends leave no record.
@@ -115,12 +114,21 @@ struct EscalationReview {
             entries = sent.filter(isOwn)
         }
         let notified = Set(entries.flatMap(\.entry.openAlerts))
-        guard otherAlerts.contains(where: notified.contains) else { return false }
+        // An alert may be still open from an earlier failure, of which this escalation has said nothing.
+        // Scene: `a muted alert that is open from an earlier failure does not delay the step`
+        let (firing, latest) = (
+            Set(entries.flatMap(\.entry.firing)), entries.map(\.entry.timestamp).max() ?? .zero
+        )
+        guard
+            otherAlerts.contains(where: {
+                firing.contains($0.hash) || notified.contains($0.hash) && $0.beganAt <= latest
+            })
+        else { return false }
         // The escalation continues if a free alert was paged in it. An alert that the entries list as still
         // open, but not as firing, needs a closer look:
         // - If it became free after the escalation began, it has not been paged yet, and is ignored.
         // - Otherwise it counts as paged. A peer that lacked the alert wrote the entry.
-        let paged = Set(entries.flatMap(\.entry.firing) + attempts.flatMap(\.hashes) + failedAlerts)
+        let paged = firing.union(attempts.flatMap(\.hashes) + failedAlerts)
         return !freeAlerts.contains {
             paged.contains($0.hash) || notified.contains($0.hash) && $0.freeSince <= since
         }

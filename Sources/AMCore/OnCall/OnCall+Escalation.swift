@@ -85,7 +85,9 @@ extension OnCall {
         let mayBegin =
             watch.escalation.unacknowledgedSince == nil && route.tracksUnacknowledgedTime && !free.isEmpty
         return EscalationReview(
-            freeAlerts: freeAlerts, otherAlerts: others.map(tables.hash), mutedAt: survey.mutedAt,
+            freeAlerts: freeAlerts,
+            otherAlerts: others.map { (tables.hash(of: $0), tables.alerts[$0].times.beganAt) },
+            mutedAt: survey.mutedAt,
             hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
             schedule: tables.settings.schedule(named: route.receiver.name),
             sent: sent(about: group, to: receiver, searchesRemoved: mayBegin, tables),

@@ -20,7 +20,7 @@ struct SuspendedEscalation: Sendable {
     /// Forgets the alerts that have returned muted or acknowledged. The end of that starts a new escalation.
     /// Scene: `an alert that returns while it is inhibited starts the timer again`
     mutating func forgetMutedAlerts(of group: GroupIndex, _ review: EscalationReview, _ tables: Tables) {
-        let notFree: Set<UInt64> = Set(review.otherAlerts)
+        let notFree: Set<UInt64> = Set(review.otherAlerts.map(\.hash))
         for slot in tables.groups[group].alerts where tables.life(of: slot, at: review.now) == .firing {
             let hash: UInt64 = tables.hash(of: slot)
             if notFree.contains(hash) { ends[hash] = nil }

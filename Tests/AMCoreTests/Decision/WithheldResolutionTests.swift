@@ -28,7 +28,7 @@ struct WithheldResolutionTests {
         scene.fire("C", at: 445)
         #expect(
             scene.pages(until: 600, after: 30) == [
-                "440 team -A all alerts resolved", "450 team +B+C first notification",
+                "430 team -A all alerts resolved", "450 team +B+C first notification",
             ])
     }
 
@@ -296,17 +296,50 @@ struct WithheldResolutionTests {
         #expect(scene.attempts(until: 215).map { $0.split(separator: " ")[1] } == ["+A", "-A", "+B"])
     }
 
+    /// The sender repeats the end of `A` after its silence, while `B` is silenced.
+    @Test(arguments: [true, false])
+    func `an acknowledged end closes the incident beside a silenced alert, as in Alertmanager`(
+        reportsMuted: Bool
+    ) {
+        let settings = Settings.onCall(integration: {
+            ($0.opensIncidents, $0.notifyResolvedWhenMuted) = (true, reportsMuted)
+        })
+        var scene = EngineScene(settings, firing: "A")
+        scene.set(SilenceDraft("A", 50...400), at: 50)
+        scene.fire("B", at: 60)
+        scene.acknowledge("A|B", 120...9_000)
+        scene.resolve("A", at: 150)
+        scene.set(SilenceDraft("B", 300...9_000), at: 300)
+        scene.advance(to: 450)
+        scene.post(["alertname": "A"], from: 0, until: 150)
+        #expect(scene.attempts(until: 900).map { $0.suffix(2) } == ["+A", "+B", "-A"])
+    }
+
+    /// The day begins at 600. The last flush of the night is due at 590, within the `group_wait` of `B`.
+    @Test func `a new alert just before the day does not keep the night's incident open`() {
+        var settings = Settings.onCall(route: {
+            ($0.muteTimeIntervals, $0.groupWait) = (["day"], .seconds(90))
+        })
+        settings.timeIntervals = [.fromMinute(10, named: "day")]
+        var scene = Self.paged(settings)
+        scene.fire("B", at: 580)
+        #expect(scene.attempts(until: 900) == ["90 +A", "590 -A"])
+    }
+
     /// The sender repeats the end of `A`, which brings it back into the group.
-    @Test func `an old muted end does not delay the closing after a restart`() {
+    @Test(arguments: [140, 9_000])
+    func `a stored end does not delay the closing for an end that is posted after a restart`(
+        mutedUntil: Int64
+    ) {
         var scene = EngineScene(Self.pager, firing: "A", "B")
-        scene.set(SilenceDraft("A", 50...9_000), at: 50)
+        scene.set(SilenceDraft("A", 50...mutedUntil), at: 50)
         scene.resolve("A", at: 100)
         scene.advance(to: 150)
         scene.post(["alertname": "A"], from: 0, until: 100)
         scene.restart(after: 5)
         scene.resolve("B", at: 160)
         scene.fire("C", at: 250)
-        #expect(scene.attempts(until: 400).map { $0.split(separator: " ")[1] } == ["+A+B", "-B", "+C"])
+        #expect(scene.attempts(until: 400).map { $0.suffix(2) } == ["+B", "-B", "+C"])
     }
 
     @Test func `a job that expires under a silence after a restart pages again`() {
@@ -316,6 +349,17 @@ struct WithheldResolutionTests {
         scene.restart(after: 5)
         scene.fire("A", at: 600)
         #expect(scene.attempts(until: 900).map { $0.split(separator: " ")[1] } == ["+A", "+A"])
+    }
+
+    /// `A` has expired under its silence, so the page for `B` leaves it open. `C` replaces `B` between two flushes.
+    @Test func `a muted alert that is open from an earlier failure does not delay the step`() {
+        var scene = Self.paged(.onCall(steps: [.to("backup", after: 300)]))
+        scene.set(SilenceDraft("A", 100...9_000), at: 100)
+        scene.fire("B", at: 1_400)
+        scene.fire("A", at: 1_620)
+        scene.fire("C", at: 1_630)
+        scene.resolve("B", at: 1_640)
+        #expect(scene.pages(until: 2_100).first { $0.contains("backup") }?.hasPrefix("1710 backup") == true)
     }
 
     @Test func `an expired alert does not stop the steps for its successor`() {
@@ -347,8 +391,11 @@ struct WithheldResolutionTests {
     }
 
     /// `backup` misses the first end of `A`, because it waits for the silenced `B`. The second failure of `A` expires.
-    @Test func `a step closes the incident of an earlier failure that has expired`() {
-        var scene = Self.paged(.onCall(steps: [.to("backup", after: 150)]), with: "B")
+    @Test func `a step's incident closes beside a later failure that has expired`() {
+        let settings = Settings.onCall(
+            steps: [.to("backup", after: 150)],
+            integration: { ($0.opensIncidents, $0.notifyResolvedWhenMuted) = (true, true) })
+        var scene = Self.paged(settings, with: "B")
         scene.set(SilenceDraft("B", 170...9_000), at: 170)
         scene.resolve("A", at: 180)
         scene.advance(to: 300)
@@ -357,7 +404,7 @@ struct WithheldResolutionTests {
         scene.fire("C", at: 600)
         #expect(
             scene.pages(until: 900).filter { $0.contains("backup") }.suffix(2).map { $0.dropFirst(4) } == [
-                "backup -A all alerts resolved", "backup +C not acknowledged",
+                "backup -B all alerts resolved", "backup +C not acknowledged",
             ])
     }
 

@@ -50,7 +50,7 @@ struct EscalationTests {
         #expect(
             scene.pages(until: 700, after: 260) == [
                 "360 team -A~B some alerts resolved", "460 team ~B+C new alerts added",
-                "510 team -B+C some alerts resolved", "610 backup -A-B all alerts resolved",
+                "510 team -B+C some alerts resolved", "510 backup -A-B all alerts resolved",
             ])
     }
 
