@@ -155,7 +155,10 @@ struct PagerJudge {
             // A step comes earlier if its timer has run on through a grace.
             let earliest =
                 incident.page.at - Self.flush - (channel.receiver == "backup" ? PagerScene.stepDelay : 0)
-            if let index = pages.firstIndex(where: { earliest <= $0.at && $0.at <= deadline }) {
+            let inTime = pages.indices.filter { earliest <= pages[$0].at && pages[$0].at <= deadline }
+            if let index = inTime.first(where: { abs(pages[$0].at - incident.page.at) <= Self.slack })
+                ?? inTime.first
+            {
                 found += downgrade(pages.remove(at: index), incident.page, due)
                 continue
             }

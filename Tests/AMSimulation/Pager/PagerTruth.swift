@@ -45,7 +45,7 @@ struct PagerTruth {
             )
             spells[last] = spell
         } else if !isEnd {
-            if let last, spells[last].expires, post.at <= graceEnd(of: spells[last]) {
+            if let last, spells[last].expires, post.at < graceEnd(of: spells[last]) {
                 (spell.pausedAt, spell.origin) = (spells[last].end, spells[last].origin)
             }
             spells.append(spell)
@@ -115,8 +115,10 @@ struct PagerTruth {
                             && ($0.pausedAt == nil || $0.begin < moment)
                     }
             }
-            let pause = pausedAt..<spell.begin + PagerScene.flush
-            let hasMessage = ours.contains { pause.contains($0.at) }
+            let hasMessage = ours.contains {
+                pausedAt <= $0.at
+                    && $0.at < spell.begin + ($0.resolved.contains(spell.alert) ? PagerScene.flush : 0)
+            }
             guard !hasNews || !hasMessage else { continue }
             for at in stride(from: pausedAt - 179, to: spell.begin, by: 60) {
                 let span = spell.origin...min(at + 240, spell.begin + 1)
