@@ -60,8 +60,7 @@ extension Alertmanager {
         }
         // It is wrong for an alert that has outlasted the silence.
         // Scene: `an earlier silence does not make a return a new incident`
-        let hasOutlastedSilence =
-            tables.gapTracker.gap(after: old) == nil && ended.contains { $0.endsAt <= old.endsAt }
+        let hasOutlastedSilence = grace > .zero && ended.contains { $0.endsAt <= old.endsAt }
         // Otherwise only on-call depends on `startsAt`. Without it, keep the sender's, as Alertmanager does.
         // Scene: `without on-call, a confirmed alert has the startsAt of its sender`
         guard hasOutlastedSilence || tables.alerts[slot].groups.contains(where: { onCall.watches[$0] != nil })

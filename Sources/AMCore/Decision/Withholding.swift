@@ -12,6 +12,10 @@ struct Withholding {
     private var knowledge: ReceiverKnowledge
     private let alerts: [AlertFacts]
     private let rules: DeliveryRules
+    /// Whether a step pages a receiver whose incident has no firing alert. All its expired alerts are then reported
+    /// first, even muted ones, so that the step opens an incident.
+    /// Scene: `a step closes an incident whose alert has expired while it was muted`
+    private var isStepStale = false
     private var withheld: Withheld { knowledge.withheld }
 
     /// Returns the notification, or nil if there is no reason for one.
@@ -26,6 +30,12 @@ struct Withholding {
 
     private init(_ knowledge: ReceiverKnowledge, _ alerts: [AlertFacts], _ rules: DeliveryRules) {
         (self.knowledge, self.alerts, self.rules) = (knowledge, alerts, rules)
+        if case .step = rules.role, rules.integration.opensIncidents, knowledge.entry?.isIncidentOpen == true
+        {
+            isStepStale = alerts.allSatisfy {
+                $0.standing.isResolved || $0.expiredAt != nil || !knowledge[$0.hash].isOpen
+            }
+        }
         for alert in alerts where hasReturned(alert) && withheld.pagesAgain(alert.hash, since: alert.beganAt)
         {
             self.knowledge.drop(alert.hash)
@@ -104,8 +114,9 @@ struct Withholding {
     /// Scene: `a withheld resolution is sent although its alert is silenced by then`
     private func isUnreported(_ alert: AlertFacts) -> Bool {
         if withheld.resolved.contains(alert.hash) { return !hasReturned(alert) && !rules.isRouteMuted }
-        return alert.expiredAt != nil && alert.mute != .muted
-            && (isFresh(alert) || knowledge.lists(alert.hash))
+        guard alert.expiredAt != nil else { return false }
+        if isStepStale, knowledge[alert.hash].isOpen, !isFresh(alert) { return true }
+        return alert.mute != .muted && (isFresh(alert) || knowledge.lists(alert.hash))
     }
 
     /// Whether the report can wait no longer.

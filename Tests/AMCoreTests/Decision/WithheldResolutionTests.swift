@@ -424,10 +424,24 @@ struct WithheldResolutionTests {
         #expect(scene.attempts(until: 3_000).map { $0.split(separator: " ")[1] } == ["+A+B", "-A+B", "+B"])
     }
 
-    @Test(arguments: [245.0, 700])
-    func `an earlier silence does not make a return a new incident`(second: Double) {
+    @Test func `a step closes an incident whose alert has expired while it was muted`() {
+        var scene = Self.paged(
+            .onCall(steps: [.to("backup", after: 50)], integration: { $0.opensIncidents = true }))
+        scene.set(SilenceDraft("A", 100...9_000), at: 100)
+        scene.fire("B", at: 400)
+        #expect(
+            scene.pages(until: 900).filter { $0.contains("backup") } == [
+                "60 backup +A not acknowledged", "460 backup -A all alerts resolved",
+                "462 backup +B not acknowledged",
+            ])
+    }
+
+    @Test(arguments: [245.0, 700], [false, true])
+    func `an earlier silence does not make a return a new incident`(second: Double, restarts: Bool) {
         var scene = Self.paged()
         scene.set(SilenceDraft("A", 20...100), at: 20)
+        scene.advance(to: 200)
+        if restarts { scene.restart(.withGrace(1_200)) }
         scene.fire("A", at: second)
         #expect(scene.pages(until: 3_000) == [])
     }
