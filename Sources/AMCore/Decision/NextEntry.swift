@@ -12,6 +12,8 @@ struct NextEntry: Sendable {
     /// Whether all omitted open alerts stay open. Just after a gap, a node may lack alerts that its peers
     /// have notified.
     var keepsAllOpen = false
+    /// The resolutions that stay withheld after the message.
+    var withheld = Withheld()
     /// See `LogEntry.precedesPage`.
     var precedesPage = false
 
@@ -23,7 +25,7 @@ struct NextEntry: Sendable {
         to entry: inout LogEntry, replacing previous: LogEntry?, watched: [GroupIndex], _ tables: Tables
     ) {
         (entry.firing, entry.resolved) = (firing, resolved)
-        (entry.unseen, entry.withheld, entry.precedesPage) = (unseen.sorted(), Withheld(), precedesPage)
+        (entry.unseen, entry.withheld, entry.precedesPage) = (unseen.sorted(), withheld, precedesPage)
         entry.keepOpen(unseen.union(stillOpen(after: previous, watched: watched, tables)), isOwn: true)
     }
 

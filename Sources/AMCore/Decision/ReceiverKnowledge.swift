@@ -40,8 +40,10 @@ struct ReceiverKnowledge: Sendable {
         for hash in entry.resolved { states[hash] = .resolved }
         for hash in entry.stillOpen { states[hash] = .stillOpen }
         for hash in entry.firing { states[hash] = .firing }
+        // An alert whose resolution is withheld stays listed, or a repeat would lose that. `Withholding` drops it when
+        // it returns.
         // any order, each alert has its own state
-        for hash in withheld.dropped { drop(hash) }
+        for hash in withheld.dropped.subtracting(withheld.resolved) { drop(hash) }
     }
 
     subscript(alert: UInt64) -> State { states[alert] ?? .notNotified }

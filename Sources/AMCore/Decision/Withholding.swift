@@ -80,11 +80,16 @@ struct Withholding {
     private var closes: Bool { withheld.closesIncident && !isReopened }
 
     /// Leaves expired alerts out of a repeat, as Alertmanager would. An expired warning would otherwise lower the
-    /// priority of a critical page. The log entry still lists them, so their return is no news.
+    /// priority of a critical page.
     /// Scene: `a repeat ends no grace`
     private func withoutUnreported(_ message: Decision.Message) -> Decision.Message {
+        guard message.hasPagingAlert else { return message }
         var message = message
-        if message.hasPagingAlert { message.positions.removeAll { isUnreported(alerts[$0]) } }
+        let omitted = Set(message.positions.map { alerts[$0] }.filter(isUnreported).map(\.hash))
+        message.positions.removeAll { omitted.contains(alerts[$0].hash) }
+        // The receiver's latest message, or the ticket that it has rewritten, now lacks them, so their return is news.
+        // Scene: `an alert that a repeat has left out is named when it returns`
+        message.entry.withheld = Withheld(resolved: omitted, dropped: omitted)
         return message
     }
 
