@@ -52,15 +52,18 @@ extension Alertmanager {
         }
         // A start after the end of a silence makes this a new incident (`IncidentEnd.init(hiddenBy:)`).
         let silences = tables.alerts[slot].silences.map { tables.silences.slots[taken: $0] }
-        let ended = silences.filter { $0.purpose == .mute && $0.endsAt <= now.wall }
+        let begun = silences.filter { $0.purpose == .mute && $0.startsAt <= now.wall }
+        let ended = begun.filter { $0.endsAt <= now.wall }
         // That is right for a job that has expired during the silence. With a grace, `Withheld.dropped` has that case.
         // Scene: `a job that expires under a silence after a restart pages again`
         if grace == .zero, ended.contains(where: { $0.startsAt <= old.endsAt && old.endsAt < $0.endsAt }) {
             return
         }
-        // It is wrong for an alert that has outlasted the silence.
+        // It is wrong for an alert that has outlasted all its silences.
         // Scene: `an earlier silence does not make a return a new incident`
-        let hasOutlastedSilence = grace > .zero && ended.contains { $0.endsAt <= old.endsAt }
+        // Scene: `an earlier silence does not hide a failure that begins under a later one`
+        let hasOutlastedSilence =
+            grace > .zero && !begun.isEmpty && begun.allSatisfy { $0.endsAt <= old.endsAt }
         // Otherwise only on-call depends on `startsAt`. Without it, keep the sender's, as Alertmanager does.
         // Scene: `without on-call, a confirmed alert has the startsAt of its sender`
         guard hasOutlastedSilence || tables.alerts[slot].groups.contains(where: { onCall.watches[$0] != nil })

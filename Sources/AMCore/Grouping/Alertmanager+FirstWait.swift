@@ -43,9 +43,15 @@ extension Alertmanager {
             // Flush early for the withheld resolution alone (`Flush.awaitsGroupWait`). On a later node, that flush
             // would outlast the wait, and delay the page.
             // Scene: `a withheld resolution goes before the page of a new alert, which keeps its time`
-            // A flush that is due sooner keeps its time, because it may be the last before a time interval mutes the route.
+            var lead = wait - options.limits.withheldLead
+            // If a time interval mutes the route by then, a flush that is due sooner is the last one, and keeps its time.
             // Scene: `a new alert just before the day does not keep the night's incident open`
-            let lead = min(wait - options.limits.withheldLead, tables.groups[group].dueAt - now.steady)
+            // Otherwise a sooner resolution would only lengthen the backoff that the page inherits in an outage.
+            // Scene: `a flush that is due during group_wait does not bring the resolution forward`
+            if !tables.settings.intervals(muting: tables.route(of: group).route, at: now.wall + lead).isEmpty
+            {
+                lead = min(lead, tables.groups[group].dueAt - now.steady)
+            }
             let early = max(lead, options.limits.reviewDelay)
             schedule(group, in: positionWait == .zero ? early : wait)
         }
