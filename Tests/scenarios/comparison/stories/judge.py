@@ -4,6 +4,7 @@ The timers of two servers never agree, so one may see a short state that the oth
 are therefore only owed while a story holds still. All limits are seconds on a program's `Clock`.
 """
 
+import itertools
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -180,6 +181,13 @@ class Judge:
             State.RESOLVED in self.facts.states(one, flush) for one in new.resolved
         )
 
+    def has_waited_in_earlier_run(self, span: Span) -> bool:
+        """Whether the servers were stopped in a span, after the senders had had time to repeat alerts."""
+        return any(
+            max(span.begin, before.end + LIFETIME) < after.begin < span.end
+            for before, after in itertools.pairwise(self.facts.outages)
+        )
+
     def true_descriptions(self, alert: str, new: Notification, before: list[Notification]) -> set[str]:
         """Those that an alert may have had, in the state that a notification gives it."""
         span, states = self.flush_of(new), {State.FIRING, State.UNCONFIRMED}
@@ -189,6 +197,7 @@ class Judge:
             # After a start, the sender first gets the time to repeat the alert.
             is_over = expired and (
                 new.time > new.started + LIFETIME
+                or self.has_waited_in_earlier_run(Span(expired, new.started))
                 or State.RESOLVED in self.facts.states(alert, Span(expired, new.started))
             )
             if is_over and self.has_other_news(new, before):

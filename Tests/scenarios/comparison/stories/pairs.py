@@ -141,6 +141,18 @@ class PairJudge:
                 return True
         return False
 
+    def follows_unreported_expiry(self, word: Notification, duty: Duty) -> bool:
+        """Whether an alert failed anew after an expiry in its group, of which the webhook is not told."""
+        return (
+            not WEBHOOKS[duty.channel.webhook]
+            and self.judge.last_seen_resolved([duty.alert], duty.span.end) > word.time
+            and any(
+                word.time < expiry.end < duty.span.end
+                for alert in self.judge.members(duty.channel)
+                for expiry, _ in self.facts.expiries(alert)
+            )
+        )
+
     def circumstance(self, duty: Duty, theirs: list[Notification]) -> str:
         """The words by which differences.tsv knows an intended case. A kill or a mute counts only if it met
         this alert, after Alertmanager's last word about it."""
@@ -157,6 +169,8 @@ class PairJudge:
             return " after a kill"
         if True in self.facts.muting(duty.alert, Span(word.time, duty.span.end)):
             return " after a mute"
+        if duty.fires and self.follows_unreported_expiry(word, duty):
+            return " after an expiry"
         if not duty.fires and self.may_have_expired(word, duty):
             return " after Alertmanager's log entry expired"
         if not duty.fires and self.may_be_collected(duty):
