@@ -97,7 +97,7 @@ package struct Alertmanager: Sendable {
         let inhibition = InhibitionRules(settings.inhibitRules, labels: &labels)
         tables = Tables(
             settings: settings, routes: routes, labels: labels, inhibition: inhibition,
-            gapTracker: GapTracker(at: now.wall, settings, options))
+            gapTracker: GapTracker(at: now, settings, options))
         onCall = OnCall(options, at: now)
         resolvedAlerts = ResolvedAlerts(options)
         backlog = Backlog(options.limits)

@@ -86,7 +86,7 @@ package struct Recovery: Sendable {
         }
         engine.alertLimit.beginSafeStart(limit: safe.limit, at: engine.now.steady)
         needsWholeState = true
-        engine.tables.gapTracker = GapTracker(at: engine.now.wall, engine.settings, engine.options)
+        engine.tables.gapTracker = GapTracker(at: engine.now, engine.settings, engine.options)
         for row in unrepeatedAlerts.changes + keptInboundAlerts { restore(row) }
         engine.log(safe.line(keeping: engine.tables.alerts.count))
     }

@@ -31,6 +31,7 @@ struct GapTracker: Sendable {
     var isWritten = false
     /// When this process began to accept alerts.
     private(set) var startedAt: Timestamp
+    private let steadyStart: SteadyTime
     /// From when the current resend window is counted.
     private(set) var resendWindowStart: Timestamp
     /// When the current resend window first began. Further standstills extend the window, to at most twice its
@@ -49,8 +50,9 @@ struct GapTracker: Sendable {
     private var suppliedFrom: Timestamp?
 
     /// A new node has missed everything, so it begins with one gap from time zero.
-    init(at now: Timestamp, _ settings: Settings, _ options: EngineOptions) {
-        let limits = options.limits
+    init(at start: Now, _ settings: Settings, _ options: EngineOptions) {
+        let (now, limits) = (start.wall, options.limits)
+        steadyStart = start.steady
         resolveGrace = options.resolveGrace
         gaps = [Gap(begin: .zero, end: now, resolveTimeout: settings.resolveTimeout)]
         (startedAt, resendWindowStart, resendWindowFirstBeganAt) = (now, now, now)
@@ -66,6 +68,12 @@ struct GapTracker: Sendable {
 
     /// Whether the latest gap ended with a startup without a journal.
     var startedEmpty: Bool { latest.begin.isZero }
+
+    /// Whether the node started without a journal after the last update of an alert, which it therefore has from a
+    /// peer. It counts back from now, because a new node may since have taken the time of the majority.
+    func startedEmpty(after times: AlertTimes, at now: Now) -> Bool {
+        startedEmpty && times.updatedAt < now.wall - (now.steady - steadyStart)
+    }
 
     /// Whether a moment lies in the latest gap. A log entry from then was written by a peer, or by the
     /// Alertmanager whose files this node has taken over.

@@ -52,7 +52,10 @@ extension Flush {
         }
         for i in alerts.indices where alerts[i].expiredAt != nil {
             let deadline = gapTracker.confirmationDeadline(of: alerts[i].times, withGrace: false)
-            facts[i].isInRestartWait = startedAt.wall < deadline ?? .zero
+            // A node that started empty has the alert from its peers, and cannot tell whether they wait for it.
+            // Scene: `a node that started empty does not resolve an alert with another one's end`
+            let isFromPeer = gapTracker.startedEmpty(after: alerts[i].times, at: startedAt)
+            facts[i].isInRestartWait = isFromPeer || startedAt.wall < deadline ?? .zero
         }
         for i in remaining { facts[i].mute = .none }
         guard let marks = plan.marks else { return facts }

@@ -9,7 +9,7 @@ import Testing
     private func tracker(grace: GoDuration = .zero) -> GapTracker {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
         options.resolveGrace = grace
-        return GapTracker(at: time(0), .simple(), options)
+        return GapTracker(at: Now(wall: time(0), steady: EngineScene.epoch.steady), .simple(), options)
     }
 
     /// The window takes 135 s.

@@ -41,12 +41,34 @@ struct GraceTransferTests {
         #expect(scene.messages(until: 620) == ["+A", "-A"])
     }
 
-    @Test(.long) func `a posted resolution does not wait after a rollout`() {
+    /// The posted end does not wait. The incident closes when the grace ends, or before the next page.
+    @Test(.long, arguments: [false, true])
+    func `a node that started empty does not resolve an alert with another one's end`(failsAgain: Bool) {
         var scene = Self.paged()
         scene.send("B", at: 20, until: 9_000)
         scene.rollOut(at: 150)
         scene.send("B", at: 200, until: 200)
-        #expect(scene.messages(until: 280) == ["+A+B", "-A-B"])
+        #expect(scene.messages(until: 280) == ["+A+B", "+A-B"])
+        if failsAgain { scene.send("B", at: 350, until: 9_000) }
+        let later = scene.messages(until: failsAgain ? 380 : 620).dropFirst(2)
+        #expect(Array(later) == (failsAgain ? ["-A", "+B"] : ["-A"]))
+    }
+
+    @Test(.long) func `a new node whose clock was behind does not resolve an alert with another one's end`() {
+        var scene = ClusterScene(.onCall(), count: 3) { _, options in
+            options.cluster?.sharesAlerts = true
+            options.resolveGrace = .seconds(400)
+        }
+        scene.generatorURL = .prometheusURL
+        scene.send("A", at: 20, until: 100)
+        scene.send("B", at: 20, until: 9_000)
+        scene.restartAll(at: 60)
+        scene.run(to: 150)
+        scene.skew(0, -140)
+        scene.replace(0)
+        scene.send("B", at: 250, until: 250)
+        #expect(scene.messages(until: 400) == ["+A+B", "+A-B"])
+        #expect(scene.notifications.map(\.node) == [0, 0])
     }
 
     /// After a joint restart the peer withholds the alert.
