@@ -159,10 +159,15 @@ class Judge:
                 return False
             return self.truth.posts.was_last_firing(alert, at)
 
+        end = at + LAG
+        for one in self.day.operations:
+            # The pager went down between the resolution and its page.
+            if one.name == "outage" and message.destination == "pager" and at <= one.at <= end:
+                end = one.at + OPERATIONS["outage"] + LAG
         following = [
             one
             for one in self.diary.messages
-            if (one.destination, one.group) == group and at <= one.at <= at + LAG
+            if (one.destination, one.group) == group and at <= one.at <= end
         ]
         return grace > 0 and (
             any(set(one.firing) - self.open[group] for one in following)

@@ -50,12 +50,15 @@ def resolution(at):
     return Message(at, "pager", "group", "node", [], [ALERT])
 
 
-def figures(posts, messages, restart=None, incidents=((0, 9000),), length=2100, grace=0, silences=()):
+def figures(
+    posts, messages, restart=None, incidents=((0, 9000),), length=2100, grace=0, silences=(), outages=()
+):
     """Scores one alert. The operation that `restart` names is at 600, so the alert expires at 800."""
     day = Day(
         length,
         [Incident(ALERT, *times) for times in incidents],
-        [Operation(600, restart, 0, 0)] if restart else [],
+        ([Operation(600, restart, 0, 0)] if restart else [])
+        + [Operation(at, "outage", 0, 0) for at in outages],
         {"ours": Diary(silences=list(silences), messages=messages, resolve_grace=grace)},
         posts,
     )
@@ -149,6 +152,11 @@ class TestFalseResolved:
         assert (
             figures(firing_posts(20, 600), [page(50), resolution(900), new], restart, grace=grace)[cause] == 1
         )
+
+    @pytest.mark.parametrize(("outage", "cause"), [(905, WITH_NEWS), (650, OTHER_CAUSE), (1100, OTHER_CAUSE)])
+    def test_an_outage_of_the_pager_may_come_between_the_resolution_and_its_page(self, outage, cause):
+        messages = [page(50), resolution(900), page(1110)._replace(firing=[ALERT._replace(pod="other")])]
+        assert figures(firing_posts(20, 600), messages, "joint", grace=1200, outages=[outage])[cause] == 1
 
     @pytest.mark.parametrize(("ends_at", "cause"), [(850, WITH_NEWS), (None, LONE_RESTART)])
     def test_a_posted_end_is_other_news_and_another_expiry_is_none(self, ends_at, cause):
