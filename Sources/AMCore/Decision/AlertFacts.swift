@@ -23,6 +23,8 @@ struct AlertFacts: Sendable {
     var beganAt = Timestamp.zero
     /// See `Tables.expiry`.
     var expiredAt: Timestamp?
+    /// If it is expired: when it stops waiting for another post.
+    var graceEndsAt: Timestamp?
     /// Whether it is expired, and would be unconfirmed without the grace too, because of a gap.
     var isInRestartWait = false
     /// See `Group.returns`.

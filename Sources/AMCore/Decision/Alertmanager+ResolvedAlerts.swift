@@ -32,8 +32,9 @@ extension Alertmanager {
     mutating func amendLog(from copy: LogEntry) {
         // An Alertmanager in the peer's place would have reported the expiries that this node has missed.
         // Scene: `a node that was away learns what its peer has withheld`
-        if copy.withholds, tables.gapTracker.awaitsSenders(at: now.wall),
-            var known = tables.notificationLog[copy.key], known.timestamp == copy.timestamp, !known.withholds
+        // Scene: `a node that was away learns what its peer has withheld since a repeat`
+        if tables.gapTracker.awaitsSenders(at: now.wall), var known = tables.notificationLog[copy.key],
+            known.timestamp == copy.timestamp, !copy.withheld.alerts.isSubset(of: known.withheld.alerts)
         {
             known.withheld = copy.withheld
             write(known, isShared: false)

@@ -51,6 +51,7 @@ extension Flush {
                 returnedAt: returns.isEmpty ? nil : returns[$0.slot])
         }
         for i in alerts.indices where alerts[i].expiredAt != nil {
+            facts[i].graceEndsAt = gapTracker.confirmationDeadline(of: alerts[i].times)
             let deadline = gapTracker.confirmationDeadline(of: alerts[i].times, withGrace: false)
             // A node that started empty has the alert from its peers, and cannot tell whether they wait for it.
             // Scene: `a node that started empty does not resolve an alert with another one's end`

@@ -17,6 +17,7 @@ struct Withheld: Sendable, Equatable {
     var until = Timestamp.zero
 
     var isEmpty: Bool { resolved.isEmpty && dropped.isEmpty }
+    var alerts: Set<UInt64> { resolved.union(dropped) }
 
     /// Whether an alert that the entry lists as firing pages nevertheless, if it has fired since `start`.
     /// Scene: `an alert that fails again between the end of its grace and the next flush pages`

@@ -53,7 +53,7 @@ struct Withholding {
         // Scene: `an alert that expired during a restart of the server holds no incident open`
         let hasEnd = waiting.hasNewResolved && !alerts.contains { $0.isInRestartWait && isUnreported($0) }
         let other = waiting.message
-        guard waiting.hasNewAlert || hasEnd || isOver else { return other.map(withoutUnreported) }
+        guard waiting.hasNewAlert || hasEnd || isOver else { return other.map(keepingWithheld) }
         // An alert that is back loses its incident only to a new alert.
         // Scene: `another alert's end does not close the incident of an alert that is back`
         let reopens = closes && waiting.hasNewAlert
@@ -79,17 +79,23 @@ struct Withholding {
     /// Whether the report closes the incident.
     private var closes: Bool { withheld.closesIncident && !isReopened }
 
-    /// Leaves expired alerts out of a repeat, as Alertmanager would. An expired warning would otherwise lower the
-    /// priority of a critical page.
-    /// Scene: `a repeat ends no grace`
-    private func withoutUnreported(_ message: Decision.Message) -> Decision.Message {
-        guard message.hasPagingAlert else { return message }
+    /// Carries the withheld resolutions over to the entry of a message that is no report. Otherwise a new alert before
+    /// the next flush could join the old incident.
+    /// Scene: `a message that lists an expired alert keeps its resolution withheld`
+    private func keepingWithheld(_ message: Decision.Message) -> Decision.Message {
         var message = message
-        let omitted = Set(message.positions.map { alerts[$0] }.filter(isUnreported).map(\.hash))
-        message.positions.removeAll { omitted.contains(alerts[$0].hash) }
+        let unreported = message.positions.map { alerts[$0] }.filter(isUnreported)
+        let hashes = Set(unreported.map(\.hash))
+        message.entry.withheld = Withheld(
+            resolved: hashes, closesIncident: hashes.isSuperset(of: message.entry.firing),
+            until: unreported.compactMap(\.graceEndsAt).min() ?? .zero)
+        guard message.hasPagingAlert else { return message }
+        // A repeat leaves them out, as in Alertmanager. An expired warning would lower the priority of a critical page.
+        // Scene: `a repeat ends no grace`
+        message.positions.removeAll { hashes.contains(alerts[$0].hash) }
         // The receiver's latest message, or the ticket that it has rewritten, now lacks them, so their return is news.
         // Scene: `an alert that a repeat has left out is named when it returns`
-        message.entry.withheld = Withheld(resolved: omitted, dropped: omitted)
+        message.entry.withheld.dropped = hashes
         return message
     }
 

@@ -21,8 +21,8 @@ struct WithheldResolutionFailureTests {
         return settings
     }
 
-    private static func cluster() -> ClusterScene {
-        var scene = ClusterScene(.onCall(), count: 2) { $1.cluster?.sharesAlerts = true }
+    private static func cluster(_ settings: Settings = .onCall()) -> ClusterScene {
+        var scene = ClusterScene(settings, count: 2) { $1.cluster?.sharesAlerts = true }
         scene.generatorURL = .prometheusURL
         scene.run(to: 20)
         scene.post(["alertname": "A"], until: 240, to: [0, 1])
@@ -140,6 +140,20 @@ struct WithheldResolutionFailureTests {
         scene.post(["alertname": "B"], until: 9_000, to: [0, 1])
         scene.run(to: 900)
         #expect(scene.notifications.map(\.notification.names) == ["+A", "-A", "+B"])
+    }
+
+    /// The repeat at 330 leaves `A` out. `B` expires while the first node is away.
+    @Test func `a node that was away learns what its peer has withheld since a repeat`() {
+        var scene = Self.cluster(.onCall(repeatAfter: 250))
+        scene.post(["alertname": "B"], until: 400, to: [0, 1])
+        scene.run(to: 340)
+        scene.kill(0)
+        scene.run(to: 700)
+        scene.restart(0)
+        scene.run(to: 750)
+        scene.post(["alertname": "C"], until: 9_000, to: [0, 1])
+        scene.run(to: 900)
+        #expect(scene.notifications.map(\.notification.names) == ["+A+B", "+B", "-A-B", "+C"])
     }
 
     @Test func `an alert that returns after such a restart causes no message`() {

@@ -54,6 +54,42 @@ struct GraceTransferTests {
         #expect(Array(later) == (failsAgain ? ["-A", "+B"] : ["-A"]))
     }
 
+    /// `B` ends at 200, and Alertmanager closes the incident at the next flush. `C` begins before the flush after that.
+    private static func endBesideExpiredAlert(_ settings: Settings = .onCall(), restarts: Bool)
+        -> ClusterScene
+    {
+        var scene = Self.paged(settings)
+        scene.send("B", at: 20, until: 9_000)
+        if restarts { scene.restartAll(at: 60) } else { scene.rollOut(at: 150) }
+        scene.send("B", at: 200, until: 200)
+        while scene.notifications.count < 2, scene.seconds < 400 { scene.run(to: scene.seconds + 1) }
+        scene.run(to: scene.seconds + 2)
+        return scene
+    }
+
+    @Test(.long, arguments: [false, true], [false, true])
+    func `a message that lists an expired alert keeps its resolution withheld`(
+        restarts: Bool, isSilenced: Bool
+    ) throws {
+        var settings = Settings.onCall()
+        if !isSilenced { settings.inhibitRules = [try InhibitRule("C", inhibits: "A")] }
+        var scene = Self.endBesideExpiredAlert(settings, restarts: restarts)
+        if isSilenced { scene.turn(0, [.setSilence(SilenceDraft("A", 200...9_000), scene.request())]) }
+        scene.send("C", at: scene.seconds + 1, until: 9_000)
+        #expect(scene.messages(until: 480) == ["+A+B", "+A-B", "-A", "+C"])
+    }
+
+    /// A return that follows a new alert has lost its incident to it.
+    @Test(.long, arguments: [false, true], [false, true])
+    func `an alert that returns after such a message pages only behind a new alert`(
+        restarts: Bool, hasNews: Bool
+    ) {
+        var scene = Self.endBesideExpiredAlert(restarts: restarts)
+        if hasNews { scene.send("C", at: scene.seconds, until: 9_000) }
+        scene.send("A", at: scene.seconds + 0.5, until: 9_000)
+        #expect(scene.messages(until: 700) == ["+A+B", "+A-B"] + (hasNews ? ["-A", "+A+C"] : []))
+    }
+
     @Test(.long) func `a new node whose clock was behind does not resolve an alert with another one's end`() {
         var scene = ClusterScene(.onCall(), count: 3) { _, options in
             options.cluster?.sharesAlerts = true
