@@ -5,7 +5,7 @@ import json
 import os
 import time
 
-from mesh_nodes import Cluster, stamp, wait_until
+from mesh_nodes import ALERTMANAGER, Cluster, stamp, wait_until
 from mesh_scenes import LAST_TURN, stop_in_order
 from mesh_state import alert_hash, read_log
 
@@ -66,7 +66,9 @@ ALERTS = [
 
 def keys(run):
     """Every group is notified once by each of its integrations, whatever its labels are."""
-    with Cluster(run.programs, run.mix, configuration=CONFIGURATION) as cluster:
+    # Alertmanager's gossip of a burst can miss a peer, which then notifies again. Push/pull closes that gap in time.
+    flags = ["--cluster.pushpull-interval=200ms"] if run.mix[0] == ALERTMANAGER else []
+    with Cluster(run.programs, run.mix, flags, configuration=CONFIGURATION) as cluster:
         for node in cluster.nodes:
             node.write("alertmanager.yml", cluster.configuration.replace("SINK", cluster.sink.address))
         cluster.start()
