@@ -141,7 +141,11 @@ class Site:
         eventually(f"{node.name} is ready", lambda: self.http.get(node.url + "/-/ready").ok)
 
     def stop(self, *nodes: Node) -> None:
-        """A new incident begins while they are down."""
+        """A new incident begins while they are down.
+
+        A page that is in flight now is sent twice, as the manual says, and fails the test. Run the procedures
+        on an idle machine: under load, a rollout of pods reaches its last node just as that one pages.
+        """
         for node in nodes:
             self.machine.processes[node.name].terminate()
         for node in nodes:
