@@ -156,6 +156,21 @@ struct WithheldResolutionFailureTests {
         #expect(scene.notifications.map(\.notification.names) == ["+A+B", "+B", "-A-B", "+C"])
     }
 
+    /// The second node misses the expiry, so its copy of the entry withholds nothing. Both nodes then restart.
+    @Test func `a restarted node keeps what it has withheld if its peer has withheld less`() {
+        var scene = Self.cluster()
+        scene.run(to: 200)
+        scene.kill(1)
+        scene.run(to: 500)
+        scene.kill(0)
+        scene.run(to: 600)
+        for node in [1, 0] { scene.restart(node) }
+        scene.run(to: 610)
+        scene.post(["alertname": "B"], until: 9_000, to: [0, 1])
+        scene.run(to: 900)
+        #expect(scene.notifications.map(\.notification.names) == ["+A", "-A", "+B"])
+    }
+
     @Test func `an alert that returns after such a restart causes no message`() {
         var scene = Self.cluster()
         scene.run(to: 200)

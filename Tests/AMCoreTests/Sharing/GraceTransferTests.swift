@@ -90,6 +90,25 @@ struct GraceTransferTests {
         #expect(scene.messages(until: 700) == ["+A+B", "+A-B"] + (hasNews ? ["-A", "+A+C"] : []))
     }
 
+    /// `D` lasts, so no incident is over. `A` is back before the flush that `C` causes, and must not be resolved.
+    @Test(.long, arguments: [false, true])
+    func `an alert that returns after such a message keeps an incident that another alert holds`(
+        isAcknowledged: Bool
+    ) {
+        var scene = Self.paged()
+        for name in ["B", "D"] { scene.send(name, at: 20, until: 9_000) }
+        scene.run(to: 40)
+        if isAcknowledged {
+            scene.turn(
+                0, [.setSilence(SilenceDraft("D", 40...9_000, SilenceDraft.acknowledging), scene.request())])
+        }
+        scene.restartAll(at: 60)
+        scene.send("B", at: 200, until: 200)
+        scene.send("C", at: 240, until: 9_000)
+        scene.send("A", at: 240.5, until: 9_000)
+        #expect(scene.messages(until: 700) == ["+A+B+D", isAcknowledged ? "+A-B+D" : "-B+D", "+A+C+D"])
+    }
+
     @Test(.long) func `a new node whose clock was behind does not resolve an alert with another one's end`() {
         var scene = ClusterScene(.onCall(), count: 3) { _, options in
             options.cluster?.sharesAlerts = true
