@@ -157,14 +157,17 @@ struct WithheldResolutionFailureTests {
     }
 
     /// The second node misses the expiry, so its copy of the entry withholds nothing. Both nodes then restart.
-    @Test func `a restarted node keeps what it has withheld if its peer has withheld less`() {
+    /// Under the silence, only the withheld state can still close the incident.
+    @Test(arguments: [[0, 1], [1, 0]])
+    func `a restarted node keeps what it has withheld if its peer has withheld less`(order: [Int]) {
         var scene = Self.cluster()
         scene.run(to: 200)
         scene.kill(1)
         scene.run(to: 500)
         scene.kill(0)
         scene.run(to: 600)
-        for node in [1, 0] { scene.restart(node) }
+        for node in order { scene.restart(node) }
+        scene.silence("A", until: 9_000, at: 0)
         scene.run(to: 610)
         scene.post(["alertname": "B"], until: 9_000, to: [0, 1])
         scene.run(to: 900)
