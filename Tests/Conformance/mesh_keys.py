@@ -5,7 +5,7 @@ import json
 import os
 import time
 
-from mesh_nodes import ALERTMANAGER, Cluster, stamp, wait_until
+from mesh_nodes import Cluster, stamp, wait_until
 from mesh_scenes import LAST_TURN, stop_in_order
 from mesh_state import alert_hash, read_log
 
@@ -66,9 +66,7 @@ ALERTS = [
 
 def keys(run):
     """Every group is notified once by each of its integrations, whatever its labels are."""
-    # Alertmanager's gossip of a burst can miss a peer, which then notifies again. Push/pull closes that gap in time.
-    flags = ["--cluster.pushpull-interval=200ms"] if run.mix[0] == ALERTMANAGER else []
-    with Cluster(run.programs, run.mix, flags, configuration=CONFIGURATION) as cluster:
+    with Cluster(run.programs, run.mix, configuration=CONFIGURATION) as cluster:
         for node in cluster.nodes:
             node.write("alertmanager.yml", cluster.configuration.replace("SINK", cluster.sink.address))
         cluster.start()
@@ -78,16 +76,16 @@ def keys(run):
             cluster.post([{"labels": dict({"alertname": "Odd%02d" % n}, **labels), "startsAt": stamp(now),
                            "endsAt": stamp(ends or time.time() + 300)} for n, labels in enumerate(ALERTS)])
         post()
-        cluster.sink.wait(lambda s: len(counts_of(s)) >= 16, 10)
+        cluster.sink.wait(lambda s: len(senders_of(s)) >= 16, 10)
         wait_until(time.monotonic() + LAST_TURN)
-        counts = counts_of(cluster.sink)
-        wrong = {key: count for key, count in counts.items() if count != 1}
-        run.check(len(counts) >= 16 and not wrong, "%d groups with unusual labels are notified once each" % len(counts),
-                  str(wrong or counts))
+        senders = senders_of(cluster.sink)
+        wrong = repeated(cluster.sink)
+        run.check(len(senders) >= 16 and not wrong, "%d groups with unusual labels are notified once each" % len(senders),
+                  str(wrong or senders))
         stop_in_order(cluster.nodes[0])
         post()
         wait_until(time.monotonic() + 4 + LAST_TURN)
-        wrong = {key: count for key, count in counts_of(cluster.sink).items() if count != 1}
+        wrong = repeated(cluster.sink)
         run.check(not wrong, "the other nodes know the notifications of the first one", str(wrong))
         for node in cluster.nodes[1:]:
             stop_in_order(node)
@@ -99,10 +97,15 @@ def keys(run):
         run.check(found == known, "the nflog files have the hashes of all alerts", "%d of %d" % (len(found & known), len(known)))
 
 
-def counts_of(sink):
-    """Counts the notifications for each group and address."""
+def senders_of(sink):
+    """The URLs of the nodes that have notified, for each group and address."""
     out = {}
     for one in sink.receiver.requests():
-        key = json.loads(one["body"])["groupKey"], one["url"].rsplit("/", 1)[1]
-        out[key] = out.get(key, 0) + 1
+        body = json.loads(one["body"])
+        out.setdefault((body["groupKey"], one["url"].rsplit("/", 1)[1]), []).append(body["externalURL"])
     return out
+
+
+def repeated(sink):
+    """Names the senders, because a cluster of Alertmanager alone also repeats some of this burst under load."""
+    return {key: senders for key, senders in senders_of(sink).items() if len(senders) != 1}
