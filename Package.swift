@@ -26,9 +26,17 @@ let sanitized: [SwiftSetting] = fuzzing ? [.unsafeFlags(["-sanitize=fuzzer,addre
 /// `make mutants` runs each test many times, so its debug build optimizes all but the tests.
 let optimized: [SwiftSetting] = Context.environment["AM_MUTANTS"] == "1" ? [.unsafeFlags(["-O"])] : []
 
+/// `AM_OPTIMIZED_ENGINE=1` optimizes the engine in the debug build, which pays if the long tests run. Assertions and
+/// the bounds checks of unsafe buffers stay.
+let optimizedEngine: [SwiftSetting] =
+    Context.environment["AM_OPTIMIZED_ENGINE"] == "1"
+    ? [.unsafeFlags(["-O", "-assert-config", "Debug"], inDebug)] : []
+let engineModules: Set<String> = ["AMSupport", "AMBytes", "AMText", "AMGossip", "AMModel", "AMCore"]
+
 /// A module with exactly the dependencies that it may have.
 func module(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, swiftSettings: strict + sanitized + optimized)
+    let settings = strict + sanitized + optimized + (engineModules.contains(name) ? optimizedEngine : [])
+    return .target(name: name, dependencies: dependencies, swiftSettings: settings)
 }
 
 /// The tests of a module.
@@ -96,7 +104,7 @@ let valueModules: [Target] = [
         swiftSettings: strict),
     .target(
         name: "AMEngineTesting", dependencies: ["AMCore", "AMText"], path: "Tests/EngineSupport",
-        swiftSettings: strict + optimized),
+        swiftSettings: strict + optimized + optimizedEngine),
     tests("AMBytesTests", ["AMMessages", "AMBytes"]),
     tests("AMTextTests", ["AMText"]),
     tests("AMTemplateTests", ["AMTemplate", "AMText"]),

@@ -107,4 +107,6 @@ optimized)
     ;;
 esac
 
+# AM_BUILD_PRELOAD names a library for the compilers alone, such as a faster allocator. Tests must not inherit it.
+[ "$command" != build ] || [ -z "${AM_BUILD_PRELOAD:-}" ] || export LD_PRELOAD=$AM_BUILD_PRELOAD
 exec swift "$command" "${options[@]}" "$@"

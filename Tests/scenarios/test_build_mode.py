@@ -111,6 +111,33 @@ def test_ci_requests_it():
     assert "export CI=true AM_WARNINGS_AS_ERRORS=1" in (ROOT / ".ci/run").read_text()
 
 
+@pytest.mark.parametrize("value", ["", "1"])
+def test_the_engine_is_optimized_only_on_request_and_keeps_its_assertions(tmp_path, value):
+    shutil.copy(ROOT / "Package.swift", tmp_path)
+    environment = os.environ | {"AM_OPTIMIZED_ENGINE": value}
+    dumped = subprocess.check_output(["swift", "package", "dump-package"], cwd=tmp_path, env=environment)
+    settings = {
+        target["name"]: setting
+        for target in json.loads(dumped)["targets"]
+        for setting in target["settings"]
+        if '"-O"' in json.dumps(setting)
+    }
+    assert settings.keys() & {"AMCore", "AMCoreTests", "AMServer"} == ({"AMCore"} if value else set())
+    for setting in settings.values():
+        assert setting["condition"]["config"] == "debug"
+        assert '"-assert-config", "Debug"' in json.dumps(setting)
+
+
+@pytest.mark.parametrize("command, expected", [("build", "libc.so.6"), ("test", "")])
+def test_only_a_build_gets_the_preloaded_library(clone, command, expected):
+    (clone / "swift").write_text('#!/bin/sh\necho "$LD_PRELOAD"\n')
+    environment = {"PATH": f"{clone}:{os.environ['PATH']}", "AM_BUILD_PRELOAD": "libc.so.6"}
+    script = clone / "scripts/swift.sh"
+    assert (
+        subprocess.check_output([script, "release", command], env=environment, text=True).strip() == expected
+    )
+
+
 def symbols(*arguments):
     """The names that nm lists, without their versions."""
     command = ["nm", "--format=just-symbols", *arguments]
